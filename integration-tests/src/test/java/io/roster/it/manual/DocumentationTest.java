@@ -183,7 +183,7 @@ class DocumentationTest {
     @MethodSource("documents")
     void printedPackagesAndImagesAreOfThisVersion(Document document) {
         // These pages describe earlier releases.
-        if (Stream.of("upgrading.md", "older-upgrades.md", "CHANGELOG.md").noneMatch(document.path()::endsWith)) {
+        if (Stream.of("upgrading.md", "CHANGELOG.md").noneMatch(document.path()::endsWith)) {
             assertThat(matches(PACKAGE_VERSION, String.join("\n", document.lines())))
                     .isSubsetOf(Packages.VERSION);
         }

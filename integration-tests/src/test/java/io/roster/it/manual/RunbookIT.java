@@ -58,7 +58,7 @@ class RunbookIT {
     @TempDir
     private Path folder;
 
-    /** RollingUpgradeIT follows the downgrade, with each released server. */
+    /** RollingUpgradeIT follows the downgrade, with released servers. */
     @Test
     void everyProcedureHasATest() {
         assertThat(Runbook.procedures())

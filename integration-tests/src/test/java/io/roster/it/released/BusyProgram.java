@@ -20,7 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An application that registers, reads and subscribes all the time, with one client for each server. It runs with any released
+ * An application that registers, reads and subscribes all the time, with one client for each server. It runs with the released
  * SDK, in a class loader of its own, so its users see only types of the JDK. Thread: any.
  */
 public final class BusyProgram implements Callable<Set<String>>, AutoCloseable {

@@ -17,6 +17,8 @@ import io.roster.server.security.authentication.ApiToken;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import picocli.CommandLine;
 
 /**
  * Runs lines of {@code commands.txt} against a server with authentication, an application {@code shop} and a source registry.
@@ -49,6 +50,8 @@ final class CommandSession implements AutoCloseable {
     private final Map<String, String> variables = new HashMap<>();
     private final List<Runnable> closers = new ArrayList<>();
     private List<String> serverOptions = List.of("--server=127.0.0.1:" + port);
+    private Path jar = ServerProgram.JAR;
+    private Class<?> commands = ClientCommands.class;
 
     record Result(int exitCode, String output, String errors) {
 
@@ -93,6 +96,15 @@ final class CommandSession implements AutoCloseable {
         closers.add(proxy::close);
         serverOptions =
                 List.of("--server=https://127.0.0.1:" + proxy.port() + "/registry", "--ca=" + proxy.certificate());
+    }
+
+    /** Later commands are those of another build. */
+    void useCommandsOf(Path other) throws IOException, ClassNotFoundException {
+        jar = other;
+        // It stays open, because gRPC's shared threads may load classes after the last command.
+        ClassLoader classes =
+                new URLClassLoader(new URL[] {other.toUri().toURL()}, ClassLoader.getPlatformClassLoader());
+        commands = classes.loadClass(ClientCommands.class.getName());
     }
 
     private void startSource() throws Exception {
@@ -149,24 +161,29 @@ final class CommandSession implements AutoCloseable {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         try {
-            int exitCode = ClientCommands.run(name, arguments, new PrintWriter(out), new PrintWriter(err));
+            int exitCode =
+                    (Integer) commands.getMethod("run", String.class, List.class, PrintWriter.class, PrintWriter.class)
+                            .invoke(null, name, arguments, new PrintWriter(out), new PrintWriter(err));
             return new Result(exitCode, out.toString(), err.toString());
-        } catch (CommandLine.ParameterException wrongArguments) {
-            // The main program chooses the exit code for these.
+        } catch (ReflectiveOperationException failure) {
+            if (failure.getCause() == null
+                    || !failure.getCause().getClass().getName().startsWith("picocli.")) {
+                throw new IllegalStateException(line, failure);
+            }
+            // The main program chooses the exit code for wrong arguments.
             return runAsProcess(line);
         }
     }
 
     Result runAsProcess(String line) throws IOException, InterruptedException {
-        String jar = ServerProgram.JAR.toString();
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
-                "-XX:SharedArchiveFile=" + jar.replace(".jar", ".jsa"),
+                "-XX:SharedArchiveFile=" + jar.toString().replace(".jar", ".jsa"),
                 "-Xlog:disable",
                 "-jar",
-                jar));
+                jar.toString()));
         command.addAll(arguments(line));
         Path output = folder.resolve("output");
         Path errors = folder.resolve("errors");

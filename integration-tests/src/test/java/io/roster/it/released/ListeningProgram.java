@@ -22,7 +22,6 @@ public final class ListeningProgram {
                 seen);
     }
 
-    /** Needs the SDK of release 0.5 or later. */
     public static AutoCloseable startAs(String application, String server, Map<String, String> seen) {
         return listen(
                 RosterClient.builder()

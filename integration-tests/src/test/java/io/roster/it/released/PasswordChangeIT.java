@@ -14,9 +14,7 @@ import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -28,9 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 class PasswordChangeIT {
 
     private static final int FLEET = 100;
-
-    /** The first release whose SDK asks for decrypted contents. */
-    private static final String DECRYPTING = "0.4";
 
     @TempDir
     private Path folder;
@@ -47,12 +42,9 @@ class PasswordChangeIT {
     @Test
     void aNewPasswordOfAHundredReleasedClientsChangesNoList() throws Exception {
         LoggedInFleet fleet = startFleet(1_800_000);
-        List<Method> releases = new ArrayList<>();
-        for (ReleasedState state : ReleasedState.with("backup")) {
-            releases.add(fleet.program(state));
-        }
+        Method released = fleet.program(ReleasedState.newest());
         for (int i = 0; i < FLEET; i++) {
-            fleet.start(releases.get(i % releases.size()));
+            fleet.start(released);
         }
         fleet.awaitFleet();
 
@@ -63,15 +55,9 @@ class PasswordChangeIT {
         await().atMost(Timeouts.PROCESS).untilAsserted(() -> {
             assertThat(fleet.seen).allSatisfy(each -> assertThat(each).containsEntry("plain", "new"));
             assertThat(fleet.listeners("secret").path("listeners")).hasSize(FLEET);
-            // The others do not decrypt, and have the new ciphertext.
-            assertThat(fleet.behind("secret"))
-                    .isEqualTo(fleet.seen.stream()
-                            .filter(each -> each.containsValue("old secret"))
-                            .count());
+            assertThat(fleet.behind("secret")).isEqualTo(FLEET);
         });
-        assertThat(fleet.seen)
-                .anyMatch(each -> each.containsValue("old secret"))
-                .noneMatch(each -> each.containsValue("new secret"));
+        assertThat(fleet.seen).allSatisfy(each -> assertThat(each).containsEntry("secret", "old secret"));
         assertThat(fleet.call("Operator/GetServer {}").path("supersededStreams").asInt())
                 .isGreaterThanOrEqualTo(2 * FLEET);
         fleet.assertNoListHasChanged();
@@ -111,7 +97,7 @@ class PasswordChangeIT {
     @Test
     void aReleasedSdkIsListedWithoutTheSecretUntilItStops() throws Exception {
         LoggedInFleet fleet = startFleet(1_800_000);
-        AutoCloseable client = fleet.start(fleet.program(ReleasedState.of(DECRYPTING)));
+        AutoCloseable client = fleet.start(fleet.program(ReleasedState.newest()));
         fleet.awaitFleet();
 
         fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'second'}");
@@ -133,7 +119,7 @@ class PasswordChangeIT {
     @Test
     void aRolloutWaitsForTheClientsWhoseSecretIsWithheld() throws Exception {
         LoggedInFleet fleet = startFleet(1_800_000);
-        fleet.start(fleet.program(ReleasedState.of(DECRYPTING)));
+        fleet.start(fleet.program(ReleasedState.newest()));
         fleet.start(LoggedInFleet.today());
         fleet.awaitFleet();
         fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'second'}");
@@ -178,7 +164,7 @@ class PasswordChangeIT {
     @Test
     void clientsWithAnExpiredLoginGetTheNextSecret() throws Exception {
         LoggedInFleet fleet = startFleet(10_000);
-        fleet.start(fleet.program(ReleasedState.of(DECRYPTING)));
+        fleet.start(fleet.program(ReleasedState.newest()));
         fleet.start(LoggedInFleet.today());
         fleet.awaitFleet();
         await().atMost(Timeouts.PROCESS)

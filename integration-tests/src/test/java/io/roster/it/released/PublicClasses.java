@@ -8,6 +8,8 @@ import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
+import japicmp.filter.BehaviorFilter;
+import japicmp.filter.FieldFilter;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
@@ -31,10 +33,16 @@ import javassist.NotFoundException;
  */
 record PublicClasses(Path released, List<Path> today, List<Path> libraries) {
 
-    /** @param expected a class that must be among the compared ones */
-    void assertCompatible(String expected, Predicate<String> isPromised) {
+    /**
+     * @param expected a class that must be among the compared ones
+     * @param isRemoved see {@link ReleasedState#removedNames}
+     */
+    void assertCompatible(String expected, Predicate<String> isRemoved) {
+        Predicate<CtMember> isPromised = member -> !isRemoved.test(name(member));
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setNoAnnotations(true);
+        options.getFilters().getExcludes().add((BehaviorFilter) isPromised.negate()::test);
+        options.getFilters().getExcludes().add((FieldFilter) isPromised.negate()::test);
         options.getClassPathEntries()
                 .addAll(List.of(ReleasedProgramsTest.classPath().split(File.pathSeparator)));
         libraries.forEach(jar -> options.getClassPathEntries().add(jar.toString()));
@@ -50,22 +58,28 @@ record PublicClasses(Path released, List<Path> today, List<Path> libraries) {
                 .filter(type ->
                         type.getOldClass().filter(PublicClasses::isVisible).isPresent())
                 .filter(type -> !type.getFullyQualifiedName().contains(".internal."))
-                .filter(type -> isPromised.test(type.getFullyQualifiedName()))
                 .toList();
 
         assertThat(promised).extracting(JApiClass::getFullyQualifiedName).contains(expected);
-        assertThat(promised.stream().filter(type -> !isCompatible(type)).map(PublicClasses::describe))
+        assertThat(promised.stream()
+                        .filter(type -> !isCompatible(type, isPromised))
+                        .map(PublicClasses::describe))
                 .isEmpty();
     }
 
-    private static boolean isCompatible(JApiClass type) {
+    private static String name(CtMember member) {
+        String descriptor = member instanceof CtField ? "" : member.getSignature();
+        return member.getDeclaringClass().getName() + '#' + member.getName() + descriptor;
+    }
+
+    private static boolean isCompatible(JApiClass type, Predicate<CtMember> isPromised) {
         if (!isGenerated(type)) {
             return type.isBinaryCompatible() && type.isSourceCompatible();
         }
         // Each new field of a message adds methods to its generated interface, which no program implements.
         return type.isBinaryCompatible()
                 || type.getNewClass()
-                        .filter(today -> servesCallers(type.getOldClass().orElseThrow(), today))
+                        .filter(today -> servesCallers(type.getOldClass().orElseThrow(), today, isPromised))
                         .isPresent();
     }
 
@@ -73,19 +87,21 @@ record PublicClasses(Path released, List<Path> today, List<Path> libraries) {
      * Programs cannot extend a final class, so they need only its public members and its supertypes. Each version of protoc
      * generates other protected methods, and overrides other inherited ones.
      */
-    private static boolean servesCallers(CtClass released, CtClass today) {
+    private static boolean servesCallers(CtClass released, CtClass today, Predicate<CtMember> isPromised) {
         if (!Modifier.isFinal(released.getModifiers()) || !Modifier.isPublic(today.getModifiers())) {
             return false;
         }
         try {
             for (CtMethod method : released.getDeclaredMethods()) {
                 if (Modifier.isPublic(method.getModifiers())
+                        && isPromised.test(method)
                         && !isAlike(method, today.getMethod(method.getName(), method.getSignature()))) {
                     return false;
                 }
             }
             for (CtField field : released.getDeclaredFields()) {
                 if (Modifier.isPublic(field.getModifiers())
+                        && isPromised.test(field)
                         && !isAlike(field, today.getField(field.getName(), field.getSignature()))) {
                     return false;
                 }

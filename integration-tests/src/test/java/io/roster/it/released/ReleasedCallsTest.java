@@ -29,10 +29,9 @@ class ReleasedCallsTest {
         return ReleasedState.all();
     }
 
-    @ParameterizedTest
-    @MethodSource("states")
-    void answersHaveTheSameStatusAndFields(ReleasedState state) throws Exception {
-        checkAnswers(state, "calls.txt");
+    @Test
+    void answersHaveTheSameStatusAndFields() throws Exception {
+        checkAnswers(ReleasedState.newest(), "calls.txt");
     }
 
     @Test

@@ -6,25 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The values of a released Helm chart have the same effect in today's. */
 @Tag("upgrade")
 class ReleasedChartIT {
 
-    static List<ReleasedState> states() throws IOException {
-        return ReleasedState.with("chart.txt");
-    }
-
-    @ParameterizedTest
-    @MethodSource("states")
-    void valuesKeepTheirEffect(ReleasedState state, @TempDir Path folder) throws Exception {
+    @Test
+    void valuesKeepTheirEffect(@TempDir Path folder) throws Exception {
+        ReleasedState state = ReleasedState.newest();
         state.check("chart.txt", new Chart(folder)::effectOf);
     }
 

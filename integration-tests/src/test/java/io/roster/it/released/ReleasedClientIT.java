@@ -5,26 +5,18 @@ package io.roster.it.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.it.fixture.server.RosterProcess;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /** A program with a released SDK, which it was compiled with, uses today's server. */
 @Tag("upgrade")
 class ReleasedClientIT {
 
-    static List<ReleasedState> states() throws IOException {
-        return ReleasedState.all();
-    }
-
-    @ParameterizedTest
-    @MethodSource("states")
-    void allCallsWorkAndLongListsAreWhole(ReleasedState state) throws Exception {
-
+    @Test
+    void allCallsWorkAndLongListsAreWhole() throws Exception {
+        ReleasedState state = ReleasedState.newest();
         int port = RosterProcess.freePorts();
         try (RosterProcess server = RosterProcess.startOn(port)) {
             Process program = new ProcessBuilder(

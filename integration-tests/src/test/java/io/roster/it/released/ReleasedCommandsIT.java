@@ -5,14 +5,11 @@ package io.roster.it.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.cli.command.ClientCommands;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Scripts get the exit codes and the JSON fields that they got from the commands of a release. */
 @Tag("upgrade")
@@ -21,15 +18,21 @@ class ReleasedCommandsIT {
     @TempDir
     private Path folder;
 
-    static List<ReleasedState> states() throws IOException {
-        return ReleasedState.with("commands.txt");
-    }
-
-    @ParameterizedTest
-    @MethodSource("states")
-    void exitCodesAndFieldsStay(ReleasedState state) throws Exception {
+    @Test
+    void exitCodesAndFieldsStay() throws Exception {
+        ReleasedState state = ReleasedState.newest();
         try (CommandSession session = new CommandSession(folder)) {
             session.start();
+            state.check("commands.txt", line -> session.run(line).form());
+        }
+    }
+
+    @Test
+    void theReleasedCommandsWorkWithTodaysServer() throws Exception {
+        ReleasedState state = ReleasedState.newest();
+        try (CommandSession session = new CommandSession(folder)) {
+            session.start();
+            session.useCommandsOf(state.server());
             state.check("commands.txt", line -> session.run(line).form());
         }
     }

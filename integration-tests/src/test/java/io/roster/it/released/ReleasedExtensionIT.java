@@ -11,10 +11,9 @@ import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that use a released JUnit extension work with today's. Only the full build has it, so it is loaded by name. */
 @Tag("upgrade")
@@ -38,20 +37,16 @@ class ReleasedExtensionIT {
         type = new ReleasedClasses(Build.junitExtension()).loadClass(NAME).asSubclass(Extension.class);
     }
 
-    static List<ReleasedState> states() throws IOException {
-        return ReleasedState.with("junit.jar");
-    }
-
-    @ParameterizedTest
-    @MethodSource("states")
-    void publicClassesAreCompatible(ReleasedState state) {
+    @Test
+    void publicClassesAreCompatible() throws IOException {
+        ReleasedState state = ReleasedState.newest();
         new PublicClasses(state.folder().resolve("junit.jar"), List.of(Build.junitExtension()), List.of())
-                .assertCompatible(NAME, name -> true);
+                .assertCompatible(NAME, state.removedNames());
     }
 
-    @ParameterizedTest
-    @MethodSource("states")
-    void itsServerAnswersTheReleasedCalls(ReleasedState state) throws Exception {
+    @Test
+    void itsServerAnswersTheReleasedCalls() throws Exception {
+        ReleasedState state = ReleasedState.newest();
         int port = (Integer) type.getMethod("port").invoke(roster);
 
         assertThat(type.getMethod("address").invoke(roster)).isEqualTo("127.0.0.1:" + port);
@@ -61,9 +56,9 @@ class ReleasedExtensionIT {
     }
 
     /** Keys are checked before values, so an invalid value shows that all keys are known, and starts no server. */
-    @ParameterizedTest
-    @MethodSource("states")
-    void itKnowsTheReleasedSettings(ReleasedState state) throws Exception {
+    @Test
+    void itKnowsTheReleasedSettings() throws Exception {
+        ReleasedState state = ReleasedState.newest();
         Extension other = type.getConstructor().newInstance();
         Method with = type.getMethod("with", String.class, Object.class);
         for (String line : Files.readAllLines(state.folder().resolve("settings.txt"))) {

@@ -41,12 +41,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each message, method, field and value of a released state is still there, with its number and type. */
+/** Each field and value of every release keeps its number and type. Those of the newest one, and its methods, keep their names too. */
 class ReleasedMessagesTest {
 
     private static final Map<String, FileDescriptor> TODAY = List.of(
@@ -78,6 +79,9 @@ class ReleasedMessagesTest {
     private final List<String> broken = new ArrayList<>();
     private final Set<String> compared = new HashSet<>();
 
+    /** Whether a name must still exist. */
+    private Predicate<String> isPromised = name -> true;
+
     static Collection<FileDescriptor> today() {
         return TODAY.values();
     }
@@ -94,6 +98,7 @@ class ReleasedMessagesTest {
     @ParameterizedTest
     @MethodSource("states")
     void numbersNeverChangeTheirMeaning(ReleasedState state) throws IOException {
+        isPromised = state.equals(ReleasedState.newest()) ? state.removedNames().negate() : name -> false;
         for (FileDescriptor file : state.messages()) {
             FileDescriptor today = TODAY.get(file.getName());
             if (today == null) {
@@ -102,13 +107,13 @@ class ReleasedMessagesTest {
                         .doesNotStartWith("roster.");
                 continue;
             }
-            file.getServices().forEach(service -> compare(service, today, state));
+            file.getServices().forEach(service -> compare(service, today));
             // A message that no call uses is saved or sent as bytes. It is found by its name.
             for (Descriptor message : file.getMessageTypes()) {
                 Descriptor same = today.findMessageTypeByName(message.getName());
                 if (same != null) {
-                    compare(message, same, state);
-                } else if (state.promisesNames()) {
+                    compare(message, same);
+                } else if (isPromised.test(message.getFullName())) {
                     broken.add(message.getFullName() + " is missing");
                 }
             }
@@ -150,22 +155,25 @@ class ReleasedMessagesTest {
         return field.getContainingType().getName() + ' ' + field.getNumber();
     }
 
-    private void compare(ServiceDescriptor service, FileDescriptor file, ReleasedState state) {
+    private void compare(ServiceDescriptor service, FileDescriptor file) {
         ServiceDescriptor today = file.findServiceByName(service.getName());
         for (MethodDescriptor method : service.getMethods()) {
             MethodDescriptor same = today == null ? null : today.findMethodByName(method.getName());
+            if (same == null && !isPromised.test(service.getFullName() + '#' + method.getName())) {
+                continue;
+            }
             if (same == null
                     || same.isClientStreaming() != method.isClientStreaming()
                     || same.isServerStreaming() != method.isServerStreaming()) {
                 broken.add(method.getFullName() + " is missing");
             } else {
-                compare(method.getInputType(), same.getInputType(), state);
-                compare(method.getOutputType(), same.getOutputType(), state);
+                compare(method.getInputType(), same.getInputType());
+                compare(method.getOutputType(), same.getOutputType());
             }
         }
     }
 
-    private void compare(Descriptor message, Descriptor today, ReleasedState state) {
+    private void compare(Descriptor message, Descriptor today) {
         if (!compared.add(message.getFullName() + ' ' + today.getFullName())) {
             return;
         }
@@ -179,22 +187,24 @@ class ReleasedMessagesTest {
                 }
             } else if (same.getType() != field.getType() || same.isRepeated() != field.isRepeated()) {
                 broken.add(field.getFullName() + " has another type: " + same.getType());
-            } else if (state.promisesNames() && !same.getJsonName().equals(field.getJsonName())) {
+            } else if (isPromised.test(message.getFullName() + '#' + field.getName())
+                    && !same.getJsonName().equals(field.getJsonName())) {
                 broken.add(field.getFullName() + " has another name: " + same.getName());
             } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                compare(field.getMessageType(), same.getMessageType(), state);
+                compare(field.getMessageType(), same.getMessageType());
             } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
-                compare(field.getEnumType(), same.getEnumType(), state);
+                compare(field.getEnumType(), same.getEnumType());
             }
         }
     }
 
-    private void compare(EnumDescriptor type, EnumDescriptor today, ReleasedState state) {
+    private void compare(EnumDescriptor type, EnumDescriptor today) {
         for (EnumValueDescriptor value : type.getValues()) {
             EnumValueDescriptor same = today.findValueByNumber(value.getNumber());
             if (same == null) {
                 broken.add(value.getFullName() + " is missing");
-            } else if (state.promisesNames() && today.findValueByName(value.getName()) == null) {
+            } else if (isPromised.test(type.getFullName() + '#' + value.getName())
+                    && today.findValueByName(value.getName()) == null) {
                 broken.add(value.getFullName() + " has another name: " + same.getName());
             }
         }

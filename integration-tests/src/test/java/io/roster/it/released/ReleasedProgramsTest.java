@@ -18,8 +18,6 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs that use a released SDK run with today's, and compile. */
 @Tag("upgrade")
@@ -28,24 +26,12 @@ class ReleasedProgramsTest {
     @TempDir
     private Path classes;
 
-    static List<ReleasedState> states() throws IOException {
-        return ReleasedState.all();
-    }
-
-    /** Each comparison takes 20 s. The last release has passed those with the earlier ones, so the gate needs only it. */
     @Test
     @Tag("gate")
-    void allPublicClassesOfTheLastReleaseAreCompatible() throws Exception {
-        allPublicClassesAreCompatible(ReleasedState.newest());
-    }
-
-    @ParameterizedTest
-    @MethodSource("states")
-    void allPublicClassesAreCompatible(ReleasedState state) throws Exception {
+    void allPublicClassesAreCompatible() throws Exception {
+        ReleasedState state = ReleasedState.newest();
         new PublicClasses(state.client(), List.of(jarOf(RosterClient.class), jarOf(RegistryGrpc.class)), List.of())
-                .assertCompatible(
-                        RosterClient.class.getName(),
-                        name -> state.promisesNames() || !name.startsWith("io.roster.proto."));
+                .assertCompatible(RosterClient.class.getName(), state.removedNames());
     }
 
     /** Today's jar with a class. A build that ends before it packages the modules has only directories. */
@@ -69,10 +55,10 @@ class ReleasedProgramsTest {
         return place;
     }
 
-    @ParameterizedTest
-    @MethodSource("states")
+    @Test
     @Tag("gate")
-    void aProgramCompiles(ReleasedState state) throws IOException {
+    void aProgramCompiles() throws IOException {
+        ReleasedState state = ReleasedState.newest();
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter messages = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {

@@ -10,29 +10,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Applications that use a released Spring Boot starter work with today's. */
 @Tag("upgrade")
 class ReleasedStarterIT {
 
-    static List<ReleasedState> states() throws IOException {
-        return ReleasedState.with("starter.jar");
-    }
-
-    @ParameterizedTest
-    @MethodSource("states")
-    void publicClassesAreCompatible(ReleasedState state) throws IOException {
+    @Test
+    void publicClassesAreCompatible() throws IOException {
+        ReleasedState state = ReleasedState.newest();
         List<Path> libraries = new ArrayList<>(Starter.libraries(3));
         libraries.addAll(Starter.libraries(4));
         new PublicClasses(state.folder().resolve("starter.jar"), List.of(Build.starter()), libraries)
-                .assertCompatible("io.roster.spring.RosterAutoConfiguration", name -> true);
+                .assertCompatible("io.roster.spring.RosterAutoConfiguration", state.removedNames());
     }
 
-    @ParameterizedTest
-    @MethodSource("states")
-    void propertiesKeepTheirNamesTypesAndUnits(ReleasedState state) throws Exception {
+    @Test
+    void propertiesKeepTheirNamesTypesAndUnits() throws Exception {
+        ReleasedState state = ReleasedState.newest();
         for (int boot : List.of(3, 4)) {
             try (Starter starter = new Starter(boot)) {
                 state.check("starter.txt", starter::effectOf);

@@ -29,6 +29,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -36,7 +38,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * What was recorded of a released state. {@code RecordReleaseIT} makes the folder.
+ * What was recorded of a released state. {@code RecordReleaseIT} makes the folder. Each release keeps its data, and only
+ * the newest one also its programs.
  *
  * @param folder its name is the version, such as 0.4
  */
@@ -54,9 +57,6 @@ record ReleasedState(Path folder) {
 
     /** The API token of that users file. */
     static final String TOKEN = "roster_only-for-tests";
-
-    /** Only the numbers and types of its messages are promised, not their names. */
-    private static final String WITHOUT_NAMES = "0.1";
 
     /** The length of the header of a backup, and of the part of it that names the format and its version. */
     private static final int HEADER = 24;
@@ -97,8 +97,13 @@ record ReleasedState(Path folder) {
                 .toList();
     }
 
-    boolean promisesNames() {
-        return !folder.endsWith(WITHOUT_NAMES);
+    /** Tells whether a name of this release's API has been removed on purpose. {@code removed.txt} explains its form. */
+    Predicate<String> removedNames() throws IOException {
+        Path file = folder.resolve("removed.txt");
+        List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+        return Pattern.compile(
+                        lines.stream().filter(line -> !line.startsWith("#")).collect(Collectors.joining("|")))
+                .asMatchPredicate();
     }
 
     /** The SDK with its messages, without libraries. */

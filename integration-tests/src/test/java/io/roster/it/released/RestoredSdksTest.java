@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications with today's SDK and the released ones keep running while their server's data goes back. */
+/** Applications with today's SDK and the released one keep running while their server's data goes back. */
 @Tag("upgrade")
 @Tag("gate")
 class RestoredSdksTest {
@@ -118,23 +118,19 @@ class RestoredSdksTest {
                         .set(Setting.SHUTDOWN_GRACE, 0)
                         .start();
                 TextClient client = new TextClient(
-                        server.port(),
-                        server.grpcPort(),
-                        ReleasedState.with("backup").get(0).messages())) {
+                        server.port(), server.grpcPort(), ReleasedState.newest().messages())) {
             steps.run(client);
         }
     }
 
     private void startPrograms(String address) throws Exception {
         opened.push(ListeningProgram.listen(withCache(address, Timeouts.EVENT), seenBy("today")));
-        for (ReleasedState state : ReleasedState.with("backup")) {
-            ReleasedClasses classes = new ReleasedClasses(state.client());
-            opened.push(classes);
-            opened.push((AutoCloseable) classes.reload(ListeningProgram.class)
-                    .getMethod("start", String.class, Map.class)
-                    .invoke(null, address, seenBy(state.toString())));
-        }
-        assertThat(seenBySdk).hasSizeGreaterThan(2);
+        ReleasedState state = ReleasedState.newest();
+        ReleasedClasses classes = new ReleasedClasses(state.client());
+        opened.push(classes);
+        opened.push((AutoCloseable) classes.reload(ListeningProgram.class)
+                .getMethod("start", String.class, Map.class)
+                .invoke(null, address, seenBy(state.toString())));
     }
 
     private Map<String, String> seenBy(String sdk) {

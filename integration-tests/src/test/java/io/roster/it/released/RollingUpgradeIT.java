@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.released.ReleasedState.Call;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Released servers are replaced one after the other, while programs with each released SDK and with today's use them. */
+/** Released servers are replaced one after the other, while programs with the released SDK and with today's use them. */
 @Tag("upgrade")
 @Isolated("no call may fail, and a durable change fails if the machine is too busy to write it within 5 s")
 class RollingUpgradeIT {
@@ -42,10 +41,16 @@ class RollingUpgradeIT {
     private final List<Callable<?>> programs = new ArrayList<>();
     private UpgradedServers servers;
 
-    /** The releases with clusters, except the previous one. */
-    static Stream<ReleasedState> olderClusters() throws IOException {
-        ReleasedState previous = ReleasedState.newest();
-        return ReleasedState.all().stream().filter(state -> state.hasBackup() && !state.equals(previous));
+    /** {@link ReleasedClusterIT} has the data of the later ones. */
+    static Stream<ReleasedState> clustersWithoutRecording() throws IOException {
+        List<ReleasedState> recorded = ReleasedState.with(RecordedCluster.ARCHIVE);
+        return ReleasedState.all().stream().filter(state -> state.hasBackup() && !recorded.contains(state));
+    }
+
+    /** The first and the last release whose members are rejected. */
+    static Stream<ReleasedState> rejectedClusters() throws IOException {
+        List<ReleasedState> all = ReleasedState.all();
+        return Stream.of(FIRST_WITH_CLUSTERS, all.get(all.size() - 2));
     }
 
     static Stream<ReleasedState> standaloneServers() throws IOException {
@@ -70,11 +75,10 @@ class RollingUpgradeIT {
     @Tag("pre-release")
     void aServerAloneIsReplacedAndGoesBack() throws Exception {
         servers.start(FIRST, 1);
-        startPrograms();
         overrideInstances();
-        upgrade(0);
+        servers.upgrade(0);
+        assertThatOverridesApply(0);
 
-        stopPrograms();
         servers.goBack(FIRST);
         assertThatOverridesApply(0);
     }
@@ -98,7 +102,7 @@ class RollingUpgradeIT {
     }
 
     @ParameterizedTest
-    @MethodSource("olderClusters")
+    @MethodSource("clustersWithoutRecording")
     void anOlderClusterIsReplacedWithAllServersStopped(ReleasedState state) throws Exception {
         servers.start(state, 3);
         createLog();
@@ -116,46 +120,28 @@ class RollingUpgradeIT {
         assertThatOverridesApply(2);
     }
 
-    @Test
-    void eachOlderClusterRejectsARollingUpgradeAndIsReplacedReleaseByRelease() throws Exception {
-        servers.start(FIRST_WITH_CLUSTERS, 3);
+    @ParameterizedTest
+    @MethodSource("rejectedClusters")
+    void anOlderClusterRejectsARollingUpgradeAndGoesOn(ReleasedState state) throws Exception {
+        servers.start(state, 3);
         createLog();
-        overrideInstances();
+
+        assertThatTodaysServerIsRejected();
+
+        servers.replace(0, state);
         awaitLogOnAll();
-        List<ReleasedState> releases = ReleasedState.with("backup");
-        List<ReleasedState> later = releases.subList(1, releases.size());
-
-        for (ReleasedState next : later) {
-            assertThatTodaysServerIsRejected();
-            assertThatItWorks(1, publication("before-" + next, "1"));
-            for (int i = 0; i < servers.size(); i++) {
-                servers.replace(i, next);
-                servers.awaitConnections();
-                awaitLogOnAll();
-            }
-        }
-        for (int i = 0; i < servers.size(); i++) {
-            servers.upgrade(i);
-            awaitLogOnAll();
-        }
-
-        assertThatEachServerPublishes("all-new");
-        for (ReleasedState each : later) {
-            assertThatItWorks(0, "GET /nacos/v1/cs/configs?group=G&dataId=before-" + each);
-        }
-        assertThatOverridesApply(2);
+        assertThatEachServerPublishes("all-old");
     }
 
     /** It exits before it opens the data, and so writes no backup. */
     private void assertThatTodaysServerIsRejected() throws IOException {
         Path backup = servers.data(0).resolve("before-upgrade.backup");
-        Files.deleteIfExists(backup);
         assertThatThrownBy(() -> servers.upgrade(0)).hasMessageContainingAll(BOTH_WAYS.toArray(String[]::new));
         assertThat(backup).doesNotExist();
     }
 
     @ParameterizedTest
-    @MethodSource("olderClusters")
+    @MethodSource("rejectedClusters")
     void anUpgradedMajorityWorksAndRejectsTheServerThatWasLeftOut(ReleasedState state) throws Exception {
         servers.start(state, 3);
         createLog();
@@ -427,9 +413,7 @@ class RollingUpgradeIT {
     }
 
     private void startPrograms() throws Exception {
-        for (ReleasedState state : ReleasedState.all()) {
-            startProgram(new ReleasedClasses(state.client()).reload(BusyProgram.class));
-        }
+        startProgram(new ReleasedClasses(ReleasedState.newest().client()).reload(BusyProgram.class));
         startProgram(BusyProgram.class);
         assertThatProgramsHadNoFault();
     }
