@@ -41,24 +41,6 @@ public record Instance(
         metadata = Map.copyOf(metadata);
     }
 
-    /**
-     * Creates an ephemeral instance.
-     *
-     * @deprecated use {@link #builder}, which stays compatible when fields are added
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // The SDK has no library for this annotation.
-    public Instance(
-            String ip,
-            int port,
-            String cluster,
-            double weight,
-            boolean enabled,
-            boolean healthy,
-            Map<String, String> metadata) {
-        this(ip, port, cluster, weight, enabled, healthy, true, metadata);
-    }
-
     /** Returns an ephemeral, enabled and healthy instance with weight 1 in the default cluster, without metadata. */
     public static Instance of(String ip, int port) {
         return builder(ip, port).build();

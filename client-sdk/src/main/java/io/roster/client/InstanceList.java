@@ -106,17 +106,6 @@ public final class InstanceList extends AbstractList<Instance> implements Random
     }
 
     /**
-     * The former name of {@link #isSelfPreserving}.
-     *
-     * @deprecated use {@link #isSelfPreserving}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // The SDK has no library for this annotation.
-    public boolean isGuarded() {
-        return isSelfPreserving();
-    }
-
-    /**
      * Returns the healthy or the unhealthy instances, without those of weight 0. All instances of a
      * {@linkplain #isProtected protected} list count as healthy.
      *

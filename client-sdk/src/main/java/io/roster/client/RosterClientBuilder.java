@@ -132,17 +132,6 @@ public final class RosterClientBuilder {
     }
 
     /**
-     * The former name of {@link #gracePeriod}.
-     *
-     * @deprecated use {@link #gracePeriod}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // The SDK has no library for this annotation.
-    public RosterClientBuilder grace(Duration value) {
-        return gracePeriod(value);
-    }
-
-    /**
      * Gives the client's ephemeral instances leases, which the client renews with heartbeats. When the heartbeats stop,
      * the server marks an instance as unhealthy and later removes it, by default after 15 s and 30 s. Without this
      * option, instances last as long as the connection and its {@linkplain #gracePeriod grace period}.

@@ -6,13 +6,9 @@ import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -32,12 +28,6 @@ final class CommandLineConfig {
         CommandSpec spec = CommandSpec.create();
         for (Setting setting : Setting.values()) {
             spec.addOption(option(setting.key(), setting.type().label()).build());
-            for (String former : setting.formerKeys()) {
-                if (spec.findOption("--" + former) == null) {
-                    spec.addOption(
-                            option(former, setting.type().label()).hidden(true).build());
-                }
-            }
         }
         return spec.addOption(option(CONFIG, "FILE").build());
     }
@@ -52,7 +42,7 @@ final class CommandLineConfig {
     /**
      * Combines all sources into one configuration.
      *
-     * @param warnings gets a line for each former name, and for each unknown variable
+     * @param warnings gets a line for each unknown variable, and for each key that the file repeats
      * @throws ConfigException if a value or the configuration file is invalid
      */
     static ServerConfig gather(
@@ -69,49 +59,18 @@ final class CommandLineConfig {
         Map<String, String> variables = EnvironmentVariables.settings(environment, warnings);
         String file = options.matchedOptionValue("--" + CONFIG, variables.get(EnvironmentVariables.CONFIG));
         SettingsFile inFile = file == null ? SettingsFile.NONE : SettingsFile.read(file, warnings);
-        List<Source> sources = List.of(
-                new Source(key -> "--" + key, name -> options.matchedOptionValue(name, (String) null)),
-                new Source(Setting::variable, variables::get),
-                new Source(key -> key, inFile::get));
         Map<Setting, String> given = new EnumMap<>(Setting.class);
-        Map<String, String> renamed = new LinkedHashMap<>();
         for (Setting setting : Setting.values()) {
-            for (Source source : sources) {
-                String value = source.value(setting, renamed);
-                if (value != null) {
-                    given.put(setting, value);
-                    break;
-                }
+            String otherwise = variables.getOrDefault(setting.variable(), inFile.get(setting.key()));
+            String value = options.matchedOptionValue("--" + setting.key(), otherwise);
+            if (value != null) {
+                given.put(setting, value);
             }
         }
-        renamed.forEach((former, now) -> warnings.accept(former + " is now called " + now));
         try {
             return reader.apply(given);
         } catch (ConfigException invalid) {
             throw inFile.located(invalid);
-        }
-    }
-
-    /**
-     * A place with values of settings.
-     *
-     * @param naming the name that a key has there
-     * @param values the value of a name, or null
-     */
-    private record Source(UnaryOperator<String> naming, Function<String, @Nullable String> values) {
-
-        /** The value of a setting, also under a former name, which is then added to {@code renamed} with the present one. */
-        @Nullable
-        String value(Setting setting, Map<String, String> renamed) {
-            String name = naming.apply(setting.key());
-            String value = values.apply(name);
-            for (String key : setting.formerKeys()) {
-                String former = naming.apply(key);
-                if (value == null && (value = values.apply(former)) != null) {
-                    renamed.merge(former, name, (one, other) -> one + " and " + other);
-                }
-            }
-            return value;
         }
     }
 

@@ -59,7 +59,6 @@ final class EnvironmentVariables {
         ClientCommands.COMMON_OPTIONS.forEach(option -> names.add(ClientCommands.variable(option)));
         for (Setting setting : Setting.values()) {
             names.add(setting.variable());
-            setting.formerKeys().forEach(key -> names.add(Setting.variable(key)));
         }
         return names;
     }

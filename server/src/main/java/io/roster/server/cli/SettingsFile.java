@@ -73,9 +73,7 @@ final class SettingsFile {
         Properties one = new Properties();
         one.load(new StringReader(line.replaceFirst("^--", "")));
         for (String key : one.stringPropertyNames()) {
-            List<String> known = Stream.of(Setting.values())
-                    .flatMap(setting -> Stream.concat(Stream.of(setting.key()), setting.formerKeys().stream()))
-                    .toList();
+            List<String> known = Stream.of(Setting.values()).map(Setting::key).toList();
             if (!known.contains(key)) {
                 throw new ConfigException(at(number) + "unknown key " + Text.shown(key) + Suggestion.of(key, known));
             }

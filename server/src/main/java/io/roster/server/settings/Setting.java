@@ -3,7 +3,6 @@
 package io.roster.server.settings;
 
 import io.roster.server.core.model.AddressRules;
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -99,8 +98,7 @@ public enum Setting {
             Group.SERVER,
             "0",
             ValueType.number("COUNT", 0, 1_024),
-            "Number of event loops. 0: one for every two processors, but at most 16, and at most one for every 128 MiB of heap.",
-            "loops"),
+            "Number of event loops. 0: one for every two processors, but at most 16, and at most one for every 128 MiB of heap."),
     SHUTDOWN_GRACE(
             Group.SERVER,
             "5000",
@@ -112,21 +110,18 @@ public enum Setting {
             "10000",
             ValueType.millis(0, 3_600_000),
             "Startup grace: missing instances are not removed until hardly any awaited client has "
-                    + "returned for this long. 0: no startup grace.",
-            "settling"),
+                    + "returned for this long. 0: no startup grace."),
     MAX_STARTUP_GRACE(
             Group.LIVENESS,
             "600000",
             ValueType.millis(0, 86_400_000),
-            "Maximum length of the startup grace, even if clients are still connecting.",
-            "settling"),
+            "Maximum length of the startup grace, even if clients are still connecting."),
     MAX_GRACE_PERIOD(
             Group.LIVENESS,
             "60000",
             ValueType.millis(0, 3_600_000),
             "Maximum grace period: the time that a client may be disconnected before its instances are removed."
-                    + " A client that asks for a longer grace period gets this one. 0: no grace period.",
-            "max-grace"),
+                    + " A client that asks for a longer grace period gets this one. 0: no grace period."),
     NACOS_GRACE_PERIOD(
             Group.LIVENESS,
             "40000",
@@ -185,11 +180,7 @@ public enum Setting {
             ValueType.BOOLEAN,
             "Check heartbeats: mark instances without heartbeats as unhealthy, then remove them."),
     HEALTH_CHECK_PERIOD(
-            Group.LIVENESS,
-            "5000",
-            ValueType.millis(10, 3_600_000),
-            "Time between two health checks of an instance.",
-            "sweep-period"),
+            Group.LIVENESS, "5000", ValueType.millis(10, 3_600_000), "Time between two health checks of an instance."),
     HEARTBEAT_INTERVAL(
             Group.LIVENESS,
             "5000",
@@ -215,20 +206,17 @@ public enum Setting {
             "0.5",
             ValueType.SHARE,
             "Share of a service's instances (0 to 1) that may be evicted at once. Beyond it,"
-                    + " self-preservation suspends evictions. 1: self-preservation is off.",
-            "mass-loss-share"),
+                    + " self-preservation suspends evictions. 1: self-preservation is off."),
     SELF_PRESERVATION_MIN_INSTANCES(
             Group.LIVENESS,
             "10",
             ValueType.COUNT,
-            "Minimum size of a service for self-preservation; smaller services are not protected.",
-            "mass-loss-min-instances"),
+            "Minimum size of a service for self-preservation; smaller services are not protected."),
     SELF_PRESERVATION_WINDOW(
             Group.LIVENESS,
             "60000",
             ValueType.millis(1, 86_400_000),
-            "Maximum time for which self-preservation suspends an eviction. It is also the time that a client has to return in a mass disconnect, before its eviction is due.",
-            "mass-loss-window"),
+            "Maximum time for which self-preservation suspends an eviction. It is also the time that a client has to return in a mass disconnect, before its eviction is due."),
     CHECKED_NETWORKS(
             Group.LIVENESS,
             "",
@@ -343,8 +331,7 @@ public enum Setting {
             Group.CONNECTION_LIMITS,
             "300000",
             ValueType.millis(0, 86_400_000),
-            "Time after which a slow consumer (a client that does not read its messages) is disconnected. 0: never.",
-            "stalled-reader-limit"),
+            "Time after which a slow consumer (a client that does not read its messages) is disconnected. 0: never."),
     MAX_MESSAGE_BYTES(
             Group.CONNECTION_LIMITS,
             "11534336",
@@ -357,8 +344,7 @@ public enum Setting {
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory for requests on all ports, from their first bytes until the response; a call"
                     + " that needs more is rejected. A quarter of it is kept for requests that need at most 128 KiB."
-                    + " 0: a quarter of the heap; less if the heap is below 256 MiB.",
-            "max-unfinished-bytes"),
+                    + " 0: a quarter of the heap; less if the heap is below 256 MiB."),
     MAX_UNREAD_BYTES(
             Group.CONNECTION_LIMITS,
             "0",
@@ -369,8 +355,7 @@ public enum Setting {
             Group.CONNECTION_LIMITS,
             "100000",
             ValueType.COUNT,
-            "Maximum number of client commands that wait for each event loop; further ones are " + "rejected.",
-            "max-waiting-commands"),
+            "Maximum number of client commands that wait for each event loop; further ones are " + "rejected."),
     CONSOLE(Group.HTTP, "true", ValueType.BOOLEAN, "Serve the web console."),
     NACOS(Group.HTTP, "true", ValueType.BOOLEAN, "Serve the Nacos APIs over HTTP and gRPC."),
     CONTEXT_PATH(
@@ -599,27 +584,17 @@ public enum Setting {
 
     private final String description;
 
-    @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable copy.
-    private final List<String> formerKeys;
-
-    Setting(Group group, String defaultValue, ValueType type, String description, String... formerKeys) {
-        this(group, defaultValue, defaultValue.isEmpty() ? "none" : defaultValue, type, description, formerKeys);
+    Setting(Group group, String defaultValue, ValueType type, String description) {
+        this(group, defaultValue, defaultValue.isEmpty() ? "none" : defaultValue, type, description);
     }
 
-    Setting(
-            Group group,
-            String defaultValue,
-            String defaultText,
-            ValueType type,
-            String description,
-            String... formerKeys) {
+    Setting(Group group, String defaultValue, String defaultText, ValueType type, String description) {
         this.group = group;
         this.key = name().toLowerCase(Locale.ROOT).replace('_', '-');
         this.defaultValue = defaultValue;
         this.defaultText = defaultText;
         this.type = type;
         this.description = description;
-        this.formerKeys = List.of(formerKeys);
     }
 
     public Group group() {
@@ -683,18 +658,8 @@ public enum Setting {
         return description;
     }
 
-    /** The keys that earlier versions had. They still work; one key may stand for several settings. */
-    public List<String> formerKeys() {
-        return formerKeys;
-    }
-
     /** The name of the environment variable. */
     public String variable() {
-        return variable(key);
-    }
-
-    /** The name of the environment variable for a present or former key. */
-    public static String variable(String key) {
         return "ROSTER_" + key.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 

@@ -31,9 +31,8 @@ final class SettingsPage {
         The server validates all values at startup. If one is invalid, it prints the setting, the value and the expected
         values, and [exits with code 2](exit-codes.md).
 
-        Setting names from earlier releases still work, and log a warning with the current name. The server also warns about
-        unknown variables that begin with `ROSTER_`. It ignores those that Kubernetes sets for a Service named `roster`, such
-        as `ROSTER_PORT=tcp://10.0.0.1:8848`.
+        The server warns about unknown variables that begin with `ROSTER_`. It ignores those that Kubernetes sets for a Service
+        named `roster`, such as `ROSTER_PORT=tcp://10.0.0.1:8848`.
 
         If a request exceeds a limit, the server rejects it with the name and value of that limit. `roster call GetServer`
         shows the effective limits and the number of rejected requests.

@@ -24,7 +24,6 @@ final class CallConsistency {
             "roster.v1.Config/Acknowledge",
             // These use no durable data.
             "roster.v1.Operator/EndStartupGrace",
-            "roster.v1.Operator/ResolveHeldLoss",
             "roster.v1.Operator/ResolveHeldRemovals",
             "roster.v1.Operator/SetLogLevel",
             "roster.v1.Secrets/Seal",

@@ -28,7 +28,6 @@ import io.roster.server.security.principal.Role;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -70,23 +69,18 @@ public final class EvictionCalls {
                                     .toList())
                             .build());
         });
-        for (var list : List.of(OperatorGrpc.getListHeldRemovalsMethod(), OperatorGrpc.getListHeldLossesMethod())) {
-            methods.later(list, (request, caller) -> {
-                if (request.hasService()) {
-                    access.authorize(caller, Role.OPERATE, decoder.service(request.getService()), "ListHeldRemovals");
-                } else {
-                    access.authorizeAll(caller, Role.OPERATE, "ListHeldRemovals");
-                }
-                return held.askAll(request).thenApply(EvictionCalls::merged);
-            });
-        }
-        for (var resolve :
-                List.of(OperatorGrpc.getResolveHeldRemovalsMethod(), OperatorGrpc.getResolveHeldLossMethod())) {
-            methods.later(resolve, (request, caller) -> {
-                HeldRemovalsDecision decision = decision(request);
-                return resolve(caller, new ResolveHeldRemovals(decoder.service(request.getService()), decision));
-            });
-        }
+        methods.later(OperatorGrpc.getListHeldRemovalsMethod(), (request, caller) -> {
+            if (request.hasService()) {
+                access.authorize(caller, Role.OPERATE, decoder.service(request.getService()), "ListHeldRemovals");
+            } else {
+                access.authorizeAll(caller, Role.OPERATE, "ListHeldRemovals");
+            }
+            return held.askAll(request).thenApply(EvictionCalls::merged);
+        });
+        methods.later(OperatorGrpc.getResolveHeldRemovalsMethod(), (request, caller) -> {
+            HeldRemovalsDecision decision = decision(request);
+            return resolve(caller, new ResolveHeldRemovals(decoder.service(request.getService()), decision));
+        });
     }
 
     private static ListHeldRemovalsResponse.Builder largest(Collection<HeldRemovals> held) {

@@ -23,7 +23,6 @@ import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ListClientsRequest;
 import io.roster.proto.v1.ListClientsResponse;
 import io.roster.proto.v1.ListHeldRemovalsRequest;
-import io.roster.proto.v1.ListHeldRemovalsResponse;
 import io.roster.proto.v1.ListInstancesAtRequest;
 import io.roster.proto.v1.ListOverridesRequest;
 import io.roster.proto.v1.ListSubscribersRequest;
@@ -226,23 +225,6 @@ class OperatorTest {
                 () -> resolve("orders", ResolveHeldRemovalsRequest.Decision.DECISION_UNSPECIFIED),
                 "decision",
                 "DECISION_REMOVE or DECISION_KEEP");
-    }
-
-    /** They came with the first version of the protocol. */
-    @Test
-    void theFormerMethodsForHeldRemovalsWork() {
-        assertThat(wire.call(OperatorGrpc.getListHeldLossesMethod(), ListHeldRemovalsRequest.getDefaultInstance()))
-                .isEqualTo(ListHeldRemovalsResponse.getDefaultInstance());
-        RejectedStream.by(
-                () -> wire.call(
-                        OperatorGrpc.getResolveHeldLossMethod(),
-                        ResolveHeldRemovalsRequest.newBuilder()
-                                .setService(ClientMessages.service("orders"))
-                                .setDecision(ResolveHeldRemovalsRequest.Decision.DECISION_KEEP)
-                                .build()),
-                Status.Code.NOT_FOUND,
-                "",
-                "has no suspended evictions");
     }
 
     @Test

@@ -55,7 +55,7 @@ class StaleMemberTest extends Sites {
             "POST .*/cs/configs?|.*v1.Config/Publish",
             // No durable data, or only reads.
             ".*/switches|.*/ops/(log|localCache)|.*/loader/.*|.*/service/names|OPTIONS /",
-            ".*/(EndStartupGrace|ResolveHeldLoss|ResolveHeldRemovals|SetLogLevel|Seal|ResealValue)",
+            ".*/(EndStartupGrace|ResolveHeldRemovals|SetLogLevel|Seal|ResealValue)",
             ".*/(ExpectClients|StopSending)",
             // Repairs of the cluster.
             ".*/(AddMember|RemoveMember|ForgetMember|TransferLeader)");
