@@ -187,7 +187,7 @@ class CostlyContentsIT {
                         insert + "('d','g','中');",
                         "UPDATE config_info SET content=REPLACE(content,'中','中中') WHERE data_id='d';",
                         ""),
-                new CostlyContent("sql", "escapes", insert + "('d','g','中", "\\n''", "');"),
+                new CostlyContent("sql", "escapes", "SET NAMES utf8mb4;" + insert + "('d','g','中", "\\n''", "');"),
                 new CostlyContent(
                         "sql",
                         "copied rows",

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /** Reads the configurations of one namespace from a dump of Nacos's database. Used once, by one thread. */
 final class DumpReader {
-    /** The configurations or namespaces that one message names. */
+    /** The namespaces that one message names. */
     private static final int MAX_NAMED = 20;
 
     private final ConfigArchive.Target target;
@@ -40,7 +40,9 @@ final class DumpReader {
             throw ConfigArchive.invalid("more than 10 MiB", ConfigArchive.SMALLER);
         }
         checkIsText(new String(file, 0, Math.min(8, file.length), StandardCharsets.ISO_8859_1));
-        DumpRows dump = DumpReading.read(file);
+        String script = new String(file, StandardCharsets.ISO_8859_1);
+        DumpRows dump = new DumpRows();
+        new DumpStatements(new SqlTokens(script, SqlDialect.of(script)), dump).run();
         if (dump.rows().stream()
                         .flatMap(row -> row.values().stream())
                         .mapToLong(Utf8::encodedLength)
@@ -74,13 +76,6 @@ final class DumpReader {
         }
         if (dump.hasAssumedColumns()) {
             warnings.add(ConfigText.ASSUMED_COLUMNS.of());
-        }
-        List<String> affected = dump.rowsInAssumedDialect().stream()
-                .filter(row -> namespace(row).equals(source))
-                .map(row -> Text.shown(group(row) + '/' + value(row, "data_id", "")))
-                .toList();
-        if (!affected.isEmpty()) {
-            warnings.add(ConfigText.ASSUMED_MYSQL.of(firstOf(affected)));
         }
         return warnings;
     }

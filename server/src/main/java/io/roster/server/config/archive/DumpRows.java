@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** What a dump puts into Nacos's table config_info. {@link DumpStatements} fills it. Used by one thread. */
 final class DumpRows {
@@ -30,10 +29,7 @@ final class DumpRows {
     private final DumpNamespaces names = new DumpNamespaces();
     private String database = "";
     private boolean hasSeveralDatabases;
-    private boolean isInPublicSchema;
-    private boolean isDoubleQuoted;
     private boolean hasAssumedColumns;
-    private List<Map<String, String>> rowsInAssumedDialect = List.of();
     private Sentence conflict = Sentence.EMPTY;
 
     /** Each row's values by column. NULL is absent. */
@@ -51,24 +47,9 @@ final class DumpRows {
         return relatedTables;
     }
 
-    /** Whether rows go into the default schema of PostgreSQL. */
-    boolean isInPublicSchema() {
-        return isInPublicSchema;
-    }
-
     /** Whether the dump names no columns, so those of Nacos were taken. */
     boolean hasAssumedColumns() {
         return hasAssumedColumns;
-    }
-
-    /** Whether the name of the table is in double quotes, which MySQL does not accept by default. */
-    boolean isDoubleQuoted() {
-        return isDoubleQuoted;
-    }
-
-    /** The rows that PostgreSQL would read differently, if nothing has shown that the dump is from MySQL. */
-    List<Map<String, String>> rowsInAssumedDialect() {
-        return rowsInAssumedDialect;
     }
 
     /** The place of the first merge conflict between statements; empty if there is none. */
@@ -92,8 +73,6 @@ final class DumpRows {
             hasSeveralDatabases |= !database.isEmpty() && !database.equalsIgnoreCase(named);
             database = named;
         }
-        isInPublicSchema |= table.name().equals(TABLE) && table.schema().equals("public");
-        isDoubleQuoted |= table.name().equals(TABLE) && table.isDoubleQuoted();
         if (RELATED.contains(table.name())) {
             relatedTables.add(table.name());
         }
@@ -101,10 +80,6 @@ final class DumpRows {
 
     void onAssumedColumns() {
         hasAssumedColumns = true;
-    }
-
-    void onAssumedDialect(List<Map<String, String>> affected) {
-        rowsInAssumedDialect = affected;
     }
 
     void onConflict(long line) {
@@ -120,15 +95,12 @@ final class DumpRows {
         return column.equals("id") || column.equals("md5");
     }
 
-    /** The values of the column md5 that fit their contents. Many do not, since people edit dumps. */
-    static Set<String> fittingMd5s(List<Map<String, String>> rows) {
-        return rows.stream()
-                .filter(DumpRows::fitsMd5)
-                .map(row -> row.getOrDefault("md5", ""))
-                .collect(Collectors.toSet());
+    /** Whether the md5 of any row fits its content. Many do not, since people edit dumps. */
+    boolean hasFittingMd5() {
+        return rows.stream().anyMatch(DumpRows::fitsMd5);
     }
 
-    static boolean fitsMd5(Map<String, String> row) {
+    private static boolean fitsMd5(Map<String, String> row) {
         String md5 = row.get("md5");
         byte[] content = row.getOrDefault("content", "").getBytes(StandardCharsets.UTF_8);
         return md5 != null && md5.equalsIgnoreCase(ContentDigest.of(content).md5Text());

@@ -55,7 +55,7 @@ final class DumpStatements {
                 keep(rows.get(i));
             }
         }
-        if (dump.hasAssumedColumns() && DumpRows.fittingMd5s(rows).isEmpty()) {
+        if (dump.hasAssumedColumns() && !dump.hasFittingMd5()) {
             throw ConfigArchive.invalid(UNKNOWN_COLUMNS, NAMED_COLUMNS);
         }
     }

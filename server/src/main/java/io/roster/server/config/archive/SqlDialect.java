@@ -45,18 +45,49 @@ enum SqlDialect {
             "bigserial",
             ": :",
             "; copy",
+            "from stdin",
             "; \\",
             "comment on",
             "on conflict",
             "e '");
+
+    /** The tokens after which a dollar sign begins a string of PostgreSQL. */
+    private static final Set<String> BEFORE_DOLLAR_QUOTE = Set.of(",", "(", "=", "as", "do");
 
     /** Navicat names the database in a comment at the start. */
     private static final Pattern POSTGRESQL_HEADER = Pattern.compile("Source Server Type\\s*+: PostgreSQL");
 
     private static final int HEADER_CHARS = 1_000;
 
-    /** People convert a dump and keep its comments, so this counts less than a mark. */
-    static boolean hasPostgreSqlHeader(String script) {
+    /**
+     * The dialect of a script. The first mark decides, which is a token that only one dialect has. Navicat's header and
+     * the schema "public" count only without a mark: people convert a dump and keep its comments, and a database of
+     * MySQL may have that name.
+     *
+     * @throws RegistryException with INVALID_ARGUMENT if nothing shows the dialect, and a string has a backslash
+     */
+    static SqlDialect of(String script) {
+        MarkSearch search = new MarkSearch(new SqlTokens(script, MYSQL));
+        search.run();
+        if (search.found != null) {
+            return search.found;
+        }
+        if (search.hasPassedPublicSchema || hasPostgreSqlHeader(script)) {
+            return POSTGRESQL;
+        }
+        if (search.tokens.firstEscape() >= 0) {
+            throw SqlTokens.invalid(
+                    script,
+                    search.tokens.firstEscape(),
+                    "a string has a backslash, and the dump does not show its SQL dialect",
+                    "as the first line, SET NAMES utf8mb4; for MySQL, or SET standard_conforming_strings = on; for"
+                            + " PostgreSQL");
+        }
+        // Without a backslash, a string has the same value in both dialects.
+        return MYSQL;
+    }
+
+    private static boolean hasPostgreSqlHeader(String script) {
         return POSTGRESQL_HEADER
                 .matcher(script)
                 .region(0, Math.min(script.length(), HEADER_CHARS))
@@ -64,42 +95,42 @@ enum SqlDialect {
     }
 
     /**
-     * The dialect of the first token that only one of them has; null if there is none. What is inside strings and
-     * ordinary comments does not count. The search ends where the dialects disagree about the end of a string.
+     * Looks for the first mark. What is inside strings and ordinary comments does not count. The search ends where the
+     * dialects disagree about the end of a string.
      */
-    static @Nullable SqlDialect markedIn(String script) {
-        try {
-            MarkSearch search = new MarkSearch(new SqlTokens(script, MYSQL));
-            Supplier<Boolean> step = search::passToken;
-            while (Work.run(step)) {
-                Work.check();
-            }
-            return search.found;
-        } catch (RegistryException beforeAnyMark) {
-            if (!ConfigArchive.isRejection(beforeAnyMark)) {
-                throw beforeAnyMark;
-            }
-            return null;
-        }
-    }
-
     private static final class MarkSearch {
         private final SqlTokens tokens;
         private String previous = ";";
+        private boolean hasPassedPublicSchema;
         private @Nullable SqlDialect found;
 
         MarkSearch(SqlTokens tokens) {
             this.tokens = tokens;
         }
 
+        void run() {
+            Supplier<Boolean> step = this::passToken;
+            try {
+                while (Work.run(step)) {
+                    Work.check();
+                }
+            } catch (RegistryException beforeAnyMark) {
+                // A syntax error only ends the search. The statements report it, if their dialect has it too.
+                if (!ConfigArchive.isRejection(beforeAnyMark)) {
+                    throw beforeAnyMark;
+                }
+            }
+        }
+
         /** Returns false if the search ends at the current token. */
-        boolean passToken() {
+        private boolean passToken() {
             String token =
                     tokens.kind() == SqlTokens.Kind.STRING ? "'" : tokens.text().toLowerCase(Locale.ROOT);
             found = markOf(token);
             if (found != null || tokens.kind() == SqlTokens.Kind.END || tokens.hasPassedEscapedQuote()) {
                 return false;
             }
+            hasPassedPublicSchema |= previous.equals("public") && tokens.is(".");
             previous = token;
             tokens.take();
             return true;
@@ -110,7 +141,7 @@ enum SqlDialect {
                 return MYSQL;
             }
             String pair = previous + ' ' + token;
-            boolean isDollarQuote = token.startsWith("$") && (previous.equals(",") || previous.equals("("));
+            boolean isDollarQuote = token.startsWith("$") && BEFORE_DOLLAR_QUOTE.contains(previous);
             if (POSTGRESQL_MARKS.contains(token) || POSTGRESQL_MARKS.contains(pair) || isDollarQuote) {
                 return POSTGRESQL;
             }

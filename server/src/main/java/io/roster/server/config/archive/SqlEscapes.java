@@ -25,21 +25,6 @@ final class SqlEscapes {
         return at + 1;
     }
 
-    /**
-     * The offset of the first backslash that MySQL would drop, as in {@code \d}; -1 if there is none. No tool writes that
-     * for MySQL, and no author means it.
-     */
-    static int droppedByMySql(String literal) {
-        int at = literal.indexOf('\\');
-        while (at >= 0 && at + 1 < literal.length()) {
-            if ("0'\"bnrtZ\\%_".indexOf(literal.charAt(at + 1)) < 0) {
-                return at;
-            }
-            at = literal.indexOf('\\', at + 2);
-        }
-        return -1;
-    }
-
     /** PostgreSQL manual, "String Constants with C-Style Escapes". {@link #INVALID} for a wrong Unicode escape. */
     static int postgreSql(String sql, int at, StringBuilder value) {
         char letter = sql.charAt(at);

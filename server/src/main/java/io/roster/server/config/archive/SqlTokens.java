@@ -33,6 +33,10 @@ final class SqlTokens {
     private boolean hasEscapes;
     private boolean hasPassedMySqlComment;
     private boolean hasPassedEscapedQuote;
+
+    /** The offset of the first escape in a string; -1 before there was one. */
+    private int firstEscape = -1;
+
     private int start;
     private int position;
     private Kind kind = Kind.END;
@@ -72,6 +76,10 @@ final class SqlTokens {
 
     boolean hasPassedEscapedQuote() {
         return hasPassedEscapedQuote;
+    }
+
+    int firstEscape() {
+        return firstEscape;
     }
 
     /** Sets whether a backslash is an escape in the plain strings after the current token. */
@@ -147,18 +155,16 @@ final class SqlTokens {
     }
 
     /** A name in lower case, and the database or schema before it. Each is empty if it is missing. */
-    record Name(String schema, String name, boolean isDoubleQuoted) {}
+    record Name(String schema, String name) {}
 
     Name takeQualifiedName() {
         String schema;
         String name = "";
-        boolean isDoubleQuoted;
         do {
-            isDoubleQuoted = kind == Kind.DOUBLE_QUOTED;
             schema = name;
             name = kind == Kind.WORD || kind == Kind.BACKTICK_NAME || kind == Kind.DOUBLE_QUOTED ? take() : "";
         } while (accept("."));
-        return new Name(schema.toLowerCase(Locale.ROOT), name.toLowerCase(Locale.ROOT), isDoubleQuoted);
+        return new Name(schema.toLowerCase(Locale.ROOT), name.toLowerCase(Locale.ROOT));
     }
 
     /** Takes a name, and returns it in lower case and without its database. Empty if the token is no name. */
@@ -352,6 +358,9 @@ final class SqlTokens {
     }
 
     private void unescape(char quote, StringBuilder value) {
+        if (firstEscape < 0) {
+            firstEscape = position - 1;
+        }
         hasPassedEscapedQuote |= sql.charAt(position) == quote;
         position = dialect == SqlDialect.MYSQL
                 ? SqlEscapes.mySql(sql, position, value)

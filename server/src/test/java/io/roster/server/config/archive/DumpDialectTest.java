@@ -22,20 +22,22 @@ class DumpDialectTest {
     private static final String INSERT = "INSERT INTO config_info (data_id, group_id, md5, content) VALUES ";
     private static final String POSTGRESQL = "SET standard_conforming_strings = on;\n";
 
-    /** Of {@code C:\new\table\} and of {@code 1}. */
-    private static final String PATH_MD5 = "2f1699c9cb61c99f7a8e35abdc0d9375";
-
-    private static final String ONE_MD5 = "c4ca4238a0b923820dcc509a6f75849b";
+    /** Of {@code phone: ^1\d{10}$}. */
+    private static final String PHONE_MD5 = "98a43663af2857ae4a5756bb397f75a4";
 
     private static final List<String> STORED =
             List.of("phone: ^1\\d{10}$", "C:\\new\\table\\", "a: 1\r\nb:\t\"it's\" # 名\n-- c /* $$ `\n\\.\n\\N\n", "1");
 
     @ParameterizedTest
     @ValueSource(strings = {"copy", "inserts", "column-inserts", "quoted", "data-only", "escaped", "quote-literal"})
-    void readsWhatPostgreSqlHasStoredAlsoWithoutTheHeader(String name) throws IOException {
-        String dump = dump(name);
-        assertThat(contents(dump)).isEqualTo(STORED);
+    void readsWhatPostgreSqlHasStored(String name) throws IOException {
+        assertThat(contents(dump(name))).isEqualTo(STORED);
+    }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"copy", "inserts", "column-inserts", "quoted", "data-only"})
+    void theRowsOfPgDumpNeedNoHeader(String name) throws IOException {
+        String dump = dump(name);
         int firstRow = dump.indexOf(name.equals("copy") ? "COPY " : "INSERT INTO ");
         assertThat(contents(dump.substring(firstRow))).isEqualTo(STORED);
     }
@@ -109,64 +111,49 @@ class DumpDialectTest {
             """)).containsExactly("it's\n");
     }
 
-    @Test
-    void whatAContentSaysIsNoEvidence() {
-        assertThat(read(row("", "'`a` /*! ENGINE=x pg_catalog public. C:\\new'"))
-                        .warnings())
-                .singleElement()
-                .asString()
-                .contains("does not show its dialect");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'a\\nb'",
+                "'phone: ^1\\d{10}$'",
+                "'it\\'s'",
+                "'C:\\new\\'",
+                "\"a\\nb\"",
+                "'`a` /*! ENGINE=x pg_catalog public. C:\\new'"
+            })
+    void aBackslashWithoutADialectIsRejectedWithTheRemedy(String literal) {
+        assertThatThrownBy(() -> read(INSERT + "('b', 'G', '', '1');\n" + row(PHONE_MD5, literal)))
+                .hasMessage("archive: line 2: a string has a backslash, and the dump does not show its SQL dialect"
+                        + " (expected: as the first line, SET NAMES utf8mb4; for MySQL, or"
+                        + " SET standard_conforming_strings = on; for PostgreSQL)");
     }
 
     @Test
-    void aScriptWithoutEvidenceIsReadAsMySqlWithAWarning() {
-        String script = row(ONE_MD5, "'1'") + INSERT + "('b', 'G', '', 'x: \\\"^\\\\d\\\"\\ny: 1');";
+    void aScriptWithoutABackslashInAStringNeedsNoDialect() {
+        String script = "-- C:\\dumps\n" + row("", "'it''s\n1'");
 
-        assertThat(contents(script)).containsExactly("1", "x: \"^\\d\"\ny: 1");
-        assertThat(read(script).warnings())
-                .singleElement()
-                .asString()
-                .contains("read as MySQL", "G/b", "SET standard_conforming_strings = on;")
-                .doesNotContain("G/a");
-        assertThat(read("SET NAMES utf8mb4;" + script).warnings()).isEmpty();
-        assertThat(read(row("", "'no backslash'")).warnings()).isEmpty();
+        assertThat(contents(script)).containsExactly("it's\n1");
+        assertThat(read(script).warnings()).isEmpty();
     }
 
     @Test
-    void aScriptThatMySqlWouldDamageOrRejectMustNameItsDialect() {
-        assertThatThrownBy(() -> read(row("", "'phone: ^1\\d{10}$'")))
-                .hasMessageContaining("G/a differs in MySQL and PostgreSQL")
-                .hasMessageContaining("MySQL would drop the backslash of \\d")
-                .hasMessageContaining("SET NAMES utf8mb4;")
-                .hasMessageContaining("SET standard_conforming_strings = on;");
-        assertThatThrownBy(() -> read(row("", "'C:\\new'").replace("config_info", "\"config_info\"")))
-                .hasMessageContaining("double quotes");
+    void aMarkCountsAlsoAfterTheRowsAndMoreThanTheSchemaPublic() {
+        String row = row("", "'a\\nb'").replace("config_info", "public.config_info");
+
+        assertThat(contents(row + "DROP TABLE `users`;")).containsExactly("a\nb");
     }
 
     @Test
-    void withoutEvidenceTheMd5OfOneRowDecidesForAll() {
-        String other = INSERT + "('b', 'G', 'outdated', 'x\\ty');";
+    void theBodyOfAFunctionIsNotRun() {
+        String function = "CREATE FUNCTION f() RETURNS void AS $$ " + INSERT + "('b', 'G', '', '2'); $$ LANGUAGE sql;";
 
-        assertThat(contents(row("98a43663af2857ae4a5756bb397f75a4", "'phone: ^1\\d{10}$'") + other))
-                .containsExactly("phone: ^1\\d{10}$", "x\\ty");
-        assertThat(contents(row(PATH_MD5, "'C:\\\\new\\\\table\\\\'") + other))
-                .containsExactly("C:\\new\\table\\", "x\ty");
+        assertThat(contents(function + row("", "'1'"))).containsExactly("1");
     }
 
     @Test
-    void rowsOfBothDialectsInOneFileAreRejected() {
-        assertThatThrownBy(() -> read(row("98a43663af2857ae4a5756bb397f75a4", "'phone: ^1\\d{10}$'") + INSERT
-                        + "('b', 'G', '" + PATH_MD5 + "', 'C:\\\\new\\\\table\\\\');"))
-                .hasMessageContaining("differs in MySQL and PostgreSQL")
-                .hasMessageContaining("md5");
-    }
-
-    @Test
-    void aFileThatOnlyOneDatabaseAcceptsIsReadLikeThat() {
-        assertThat(contents(row("", "'it\\'s\\n'"))).containsExactly("it's\n");
-        assertThat(contents(row("", "'C:\\new\\'"))).containsExactly("C:\\new\\");
-        assertThatThrownBy(() -> read(row("", "'a\\n'") + "INSERT INTO his_config_info VALUES ('it\\'s cut"))
-                .hasMessageContaining("a string does not end");
+    void anMd5DoesNotChangeWhatABackslashMeans() {
+        assertThat(contents("SET NAMES utf8mb4;" + row(PHONE_MD5, "'phone: ^1\\d{10}$'")))
+                .containsExactly("phone: ^1d{10}$");
     }
 
     @Test
