@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
  * Replicates the leader's log to one follower, one call at a time. Unlike Ratis's own appender, it sends a new commit
  * index without waiting for an entry or a heartbeat, and it cannot miss a wake-up. It does not serve Ratis's watch and
  * read requests, which Roster never makes. Ratis runs it on its own thread; any thread may wake it.
+ *
+ * <p>{@code RatisDefectsTest.aFollowerLearnsOfACommitOnlyWithTheNextHeartbeat} shows the delay of Ratis's appender.
  */
 final class FollowerAppender extends LogAppenderBase {
 

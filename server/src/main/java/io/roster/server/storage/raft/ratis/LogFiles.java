@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The files of the log, read without Ratis: to find damage before Ratis opens them, and to copy the durable data while a
  * server uses them. Used by one thread.
+ *
+ * <p>Ratis cannot tell an entry that a crash has torn from a damaged one. {@code RatisDefectsTest} shows that in {@code
+ * aTornLastEntryPreventsTheStart} and {@code theLenientPolicyAlsoDropsAcknowledgedEntries}.
  */
 final class LogFiles {
 

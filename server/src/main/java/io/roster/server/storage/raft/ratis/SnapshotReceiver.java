@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * Passes a leader's snapshot to Ratis, so that a broken transfer leaves the log as it was, and no file behind. With the
  * last part, Ratis would replace the old snapshot and log at once, without syncing the new file. So that part reaches
  * it in steps, and the file is checked and synced between them. Used by one call of a leader at a time.
+ *
+ * <p>{@code RatisDefectsTest} shows the defects in {@code aReceivedSnapshotIsInstalledWithoutASync} and {@code
+ * aBrokenTransferLeavesAGroupWhoseEntryTheLogLacks}.
  */
 final class SnapshotReceiver {
 

@@ -20,6 +20,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 /**
  * Sends the leader's snapshot to one follower, and checks the file before its last part. Ratis's own requests would
  * leave the file open after each broken transfer. Used by the thread of the follower's appender.
+ *
+ * <p>{@code RatisDefectsTest.theLeaderCannotCloseTheSnapshotOfABrokenTransfer} shows the defect.
  */
 record SnapshotSender(LogAppender appender, LogMachine machine) {
 

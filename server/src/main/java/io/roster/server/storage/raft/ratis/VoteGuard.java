@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * <p>So a member enters a new term only if it can create files. The disk may still fill up just after that check.
  * Therefore no Raft message leaves the member before its vote is also in the file {@value #FILE}, from which {@link
  * LogMetadata} rebuilds Ratis's file. Thread: any that may wait for the disk; {@link #problem} never waits.
+ *
+ * <p>{@code RatisDefectsTest} shows the defects in {@code aFollowerAcknowledgesEntriesInATermThatItCouldNotSave} and
+ * {@code theRenameOfTheVoteFileIsNotSynced}. The empty file needs a full disk, and comes from {@code
+ * RaftStorageMetadataFileImpl.atomicWrite}, which closes its stream after a failure instead of aborting it.
  */
 final class VoteGuard {
 
