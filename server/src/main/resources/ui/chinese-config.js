@@ -23,7 +23,6 @@ export default {
   OTHER_NAMESPACE: '转储中的命名空间 {0} 将导入到 {1}',
   SEVERAL_DATABASES: '转储包含多个数据库的配置；它们会一起导入',
   ASSUMED_COLUMNS: '转储未给出列名，因此按 Nacos 的列顺序读取；已通过一行的 md5 确认该顺序',
-  ASSUMED_MYSQL: '转储的方言不明，因此按 MySQL 读取 {0} 中的反斜杠；若为 PostgreSQL，请在首行添加 SET standard_conforming_strings = on;',
   NOT_UTF8: '内容不是 UTF-8 文本；请另存为 UTF-8',
   CANNOT_BE_STORED: '未导入任何配置，因为部分条目无法保存：{0}。{1}',
   CORRECT_THEM: '请修正这些条目。',

@@ -25,8 +25,6 @@ public enum ConfigText implements Template {
     SEVERAL_DATABASES("the dump has configurations of several databases; they are imported together"),
     ASSUMED_COLUMNS("the dump does not name its columns, so they are read in Nacos's order; the md5 of a"
             + " row confirms that order"),
-    ASSUMED_MYSQL("the dump does not show its dialect, so the backslashes in {0} are read as MySQL reads them; for"
-            + " PostgreSQL, add the first line SET standard_conforming_strings = on;"),
     NOT_UTF8("the content is not UTF-8 text; save the file as UTF-8"),
     CANNOT_BE_STORED("nothing was imported, because some entries cannot be stored: {0}. {1}"),
     CORRECT_THEM("Fix them."),
