@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.model;
 
+import io.roster.server.text.Substring;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +22,7 @@ public final class NamePattern {
     private final String start;
 
     /** The texts between two stars; they must follow each other in a name. None is empty. */
-    private final List<Part> middle = new ArrayList<>();
+    private final List<Substring> middle = new ArrayList<>();
 
     /** The text after the last star. */
     private final String end;
@@ -37,7 +38,7 @@ public final class NamePattern {
         for (int from = first + 1; from < last + 1; ) {
             int to = pattern.indexOf(STAR, from);
             if (to > from) {
-                middle.add(Part.of(pattern.substring(from, to)));
+                middle.add(new Substring(pattern.substring(from, to)));
             }
             from = to + 1;
         }
@@ -81,52 +82,13 @@ public final class NamePattern {
         }
         // The first place of each part leaves the most room for the parts after it.
         int from = start.length();
-        for (Part part : middle) {
-            from = part.endIn(name, from, last);
-            if (from < 0) {
+        for (Substring part : middle) {
+            int found = part.indexIn(name, from);
+            from = found + part.length();
+            if (found < 0 || from > last) {
                 return false;
             }
         }
         return true;
-    }
-
-    /**
-     * A text to find, prepared for the algorithm of Knuth, Morris and Pratt: the search reads each character of a name
-     * once.
-     *
-     * @param borders for each length, the length of the longest proper start of this beginning that is also its end
-     */
-    @SuppressWarnings("ArrayRecordComponent") // Never changed and never compared.
-    private record Part(String text, int[] borders) {
-
-        static Part of(String text) {
-            int[] borders = new int[text.length()];
-            int matched = 0;
-            for (int i = 1; i < text.length(); i++) {
-                matched = next(text, borders, matched, text.charAt(i));
-                borders[i] = matched;
-            }
-            return new Part(text, borders);
-        }
-
-        private static int next(String text, int[] borders, int matched, char c) {
-            int length = matched;
-            while (length > 0 && text.charAt(length) != c) {
-                length = borders[length - 1];
-            }
-            return text.charAt(length) == c ? length + 1 : length;
-        }
-
-        /** Where the first occurrence within a range of the name ends, or -1. */
-        int endIn(String name, int from, int to) {
-            int matched = 0;
-            for (int i = from; i < to; i++) {
-                matched = next(text, borders, matched, name.charAt(i));
-                if (matched == text.length()) {
-                    return i + 1;
-                }
-            }
-            return -1;
-        }
     }
 }
