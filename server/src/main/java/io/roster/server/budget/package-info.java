@@ -8,6 +8,8 @@
  * work when it exceeds the {@code WorkBudget}. A streaming parser takes a step for each part, after which that memory
  * no longer counts. Large works take turns. {@code ArchitectureTest} lists the classes that may call a parser, each
  * with what bounds it.
+ *
+ * <p>A {@code TokenBucket} limits how often something happens instead.
  */
 @NullMarked
 package io.roster.server.budget;

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.roster.server.budget.TokenBucket;
 import io.roster.server.security.audit.AuditLog;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +40,10 @@ final class FloodFilter extends TurboFilter {
     private static final Kind OTHERS = new Kind("other loggers", "", "");
 
     private final LongSupplier nowMs;
-    private final Map<Kind, Budget> budgets = new HashMap<>();
+    private final Map<Kind, TokenBucket> budgets = new HashMap<>();
+
+    /** The number of lines since the last report, for those kinds in {@link #budgets} that have lost some. */
+    private final Map<Kind, Long> suppressed = new HashMap<>();
 
     /**
      * Lines that are limited together.
@@ -51,26 +55,6 @@ final class FloodFilter extends TurboFilter {
 
         Kind ofAllNetworks() {
             return new Kind(logger, message, "");
-        }
-    }
-
-    /** How many lines of a kind may still be logged. */
-    private static final class Budget {
-        private final int burst;
-        private int left;
-        private long sinceMs;
-        private long suppressed;
-
-        Budget(int burst, long nowMs) {
-            this.burst = burst;
-            this.left = burst;
-            this.sinceMs = nowMs;
-        }
-
-        void refill(long nowMs) {
-            long refilled = (nowMs - sinceMs) / REFILL_MS;
-            left = (int) Math.min(burst, left + refilled);
-            sinceMs += refilled * REFILL_MS;
         }
     }
 
@@ -102,14 +86,12 @@ final class FloodFilter extends TurboFilter {
     }
 
     private synchronized boolean isWithinBudget(Kind kind, int burst) {
-        long now = nowMs.getAsLong();
-        Budget budget = budgets.computeIfAbsent(limited(kind), unused -> new Budget(burst, now));
-        budget.refill(now);
-        if (budget.left == 0) {
-            budget.suppressed++;
+        Kind limited = limited(kind);
+        TokenBucket budget = budgets.computeIfAbsent(limited, unused -> new TokenBucket(burst, REFILL_MS));
+        if (budget.take(nowMs.getAsLong()) > 0) {
+            suppressed.merge(limited, 1L, Long::sum);
             return false;
         }
-        budget.left--;
         return true;
     }
 
@@ -126,14 +108,9 @@ final class FloodFilter extends TurboFilter {
     synchronized List<String> report() {
         long now = nowMs.getAsLong();
         List<String> report = new ArrayList<>();
-        budgets.forEach((kind, budget) -> {
-            if (budget.suppressed > 0) {
-                report.add(describe(kind, budget.suppressed));
-                budget.suppressed = 0;
-            }
-            budget.refill(now);
-        });
-        budgets.values().removeIf(budget -> budget.left == budget.burst);
+        suppressed.forEach((kind, lines) -> report.add(describe(kind, lines)));
+        suppressed.clear();
+        budgets.values().removeIf(budget -> budget.isFull(now));
         return report;
     }
 

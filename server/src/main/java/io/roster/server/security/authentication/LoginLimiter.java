@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.authentication;
 
+import io.roster.server.budget.TokenBucket;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits failed logins with a token bucket for each source. A login takes an attempt when it begins and returns it when
@@ -18,10 +18,7 @@ final class LoginLimiter {
     private final int burst;
     private final long refillMs;
     private final LongSupplier nowMs;
-    private final Map<String, Bucket> buckets;
-
-    /** The number of attempts that were left at a time. */
-    private record Bucket(int left, long sinceMs) {}
+    private final Map<String, TokenBucket> buckets;
 
     /**
      * @param burst the number of failures that a source may have at once
@@ -36,7 +33,7 @@ final class LoginLimiter {
             private static final long serialVersionUID = 1L;
 
             @Override
-            protected boolean removeEldestEntry(Map.Entry<String, Bucket> eldest) {
+            protected boolean removeEldestEntry(Map.Entry<String, TokenBucket> eldest) {
                 return size() > maxSources;
             }
         };
@@ -49,42 +46,26 @@ final class LoginLimiter {
      * @return 0 if the source had an attempt left; else the time until it has one, in milliseconds
      */
     synchronized long take(String source) {
-        removeFull();
-        Bucket bucket = refilled(buckets.get(source));
-        if (bucket.left() == 0) {
-            return refillMs - (nowMs.getAsLong() - bucket.sinceMs());
-        }
-        buckets.put(source, new Bucket(bucket.left() - 1, bucket.sinceMs()));
-        return 0;
+        long now = nowMs.getAsLong();
+        removeFull(now);
+        return buckets.computeIfAbsent(source, unused -> new TokenBucket(burst, refillMs))
+                .take(now);
     }
 
     /** Returns an attempt of a source that did not fail. */
     synchronized void giveBack(String source) {
-        Bucket bucket = refilled(buckets.get(source));
-        if (bucket.left() + 1 >= burst) {
-            buckets.remove(source);
-        } else {
-            buckets.put(source, new Bucket(bucket.left() + 1, bucket.sinceMs()));
-        }
+        buckets.computeIfPresent(source, (unused, bucket) -> {
+            bucket.giveBack();
+            return bucket.isFull(nowMs.getAsLong()) ? null : bucket;
+        });
     }
 
     /** Removes full buckets, beginning with the least recently used one: the others are seldom full before it. */
-    private void removeFull() {
-        Iterator<Bucket> eldestFirst = buckets.values().iterator();
-        while (eldestFirst.hasNext() && refilled(eldestFirst.next()).left() == burst) {
+    private void removeFull(long now) {
+        Iterator<TokenBucket> eldestFirst = buckets.values().iterator();
+        while (eldestFirst.hasNext() && eldestFirst.next().isFull(now)) {
             eldestFirst.remove();
         }
-    }
-
-    private Bucket refilled(@Nullable Bucket bucket) {
-        long now = nowMs.getAsLong();
-        if (bucket == null) {
-            return new Bucket(burst, now);
-        }
-        long refilled = (now - bucket.sinceMs()) / refillMs;
-        return bucket.left() + refilled >= burst
-                ? new Bucket(burst, now)
-                : new Bucket((int) (bucket.left() + refilled), bucket.sinceMs() + refilled * refillMs);
     }
 
     synchronized int size() {
