@@ -29,8 +29,8 @@ class YamlOutputTest {
                   - ip: "10.0.0.7"
                     port: 80
                     up: true
-                  - - a
-                    - b
+                  -   - a
+                      - b
                   - {}
                 none: []
                 key:
@@ -63,6 +63,11 @@ class YamlOutputTest {
                 " a\nb",
                 "a\nb",
                 "a\n\n",
+                "\n\n",
+                "\na",
+                "a \nb ",
+                "😀\u00a0\uffff",
+                "a\n\uffff",
                 "a\r\nb",
                 "a\n\tb",
                 "a\n---\n# b\n",
