@@ -635,7 +635,7 @@ SPDX-License-Identifier: Apache-2.0
                   <sort>
                     <fileset dir="${maven.multiModuleProjectDirectory}"
                              includes="pom.xml server/pom.xml server/src/main/** server/registry/pom.xml server/registry/src/main/**
-                                       proto/src/** proto/server/src/**"/>
+                                       proto/src/** proto/server/src/** client-sdk/src/main/java/**/shared/**"/>
                   </sort>
                 </concat>
                 <checksum unless:set="roster.commit" file="${project.build.directory}/sources" property="sources.digest"

@@ -48,6 +48,10 @@ SPDX-License-Identifier: Apache-2.0
       <artifactId>grpc-protobuf</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -215,6 +219,19 @@ SPDX-License-Identifier: Apache-2.0
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shared-sources</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <configuration>
+              <sources combine.self="override">
+                <source>${project.build.directory}/generated-sources/shared</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -391,6 +408,31 @@ SPDX-License-Identifier: Apache-2.0
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <!-- The package-info of these sources says why they are copied. -->
+          <execution>
+            <id>copy-shared-sources</id>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="shared" value="${project.build.directory}/generated-sources/shared/io/roster/server/shared"/>
+                <property name="original" location="../client-sdk/src/main/java/io/roster/client/internal/shared"/>
+                <copy todir="${shared}" encoding="UTF-8" granularity="0">
+                  <fileset dir="${original}"/>
+                  <filterchain>
+                    <replacestring from="io.roster.client.internal.shared" to="io.roster.server.shared"/>
+                  </filterchain>
+                </copy>
+                <delete>
+                  <fileset dir="${shared}">
+                    <present present="srconly" targetdir="${original}"/>
+                  </fileset>
+                </delete>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>write-commit</id>
             <phase>prepare-package</phase>

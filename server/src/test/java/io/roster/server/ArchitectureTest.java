@@ -52,7 +52,7 @@ class ArchitectureTest {
             List.of(".storage.."),
             List.of(".transport..", ".security.."),
             List.of(".core..", ".client", ".push", ".health..", ".config.."),
-            List.of(".loop", ".files", ".outcome", ".text", ".budget", ".worker"));
+            List.of(".loop", ".files", ".outcome", ".text", ".budget", ".worker", ".shared"));
 
     /** The methods with which libraries start to parse or expand bytes. */
     private static final Pattern PARSERS = Pattern.compile(String.join(
@@ -84,6 +84,8 @@ class ArchitectureTest {
             "protocol.dns.DnsQuery",
             "security.authentication.LoginTokens",
             "security.oidc.IssuedToken",
+            // It only decodes characters, and its callers bound the input.
+            "files.TextBytes",
             // What the server has compressed itself.
             "protocol.eureka.GzipPart",
             // The operator's files, and responses of servers that the operator has named.

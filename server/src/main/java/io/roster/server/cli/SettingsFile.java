@@ -53,6 +53,7 @@ final class SettingsFile {
             String start = "";
             for (int i = 0; i < lines.size(); i++) {
                 String line = start + lines.get(i).stripLeading().replaceFirst("(^[#!;]|\\s+#).*", "");
+                SettingFiles.checkSpaces("config", input.path(), line, i + 1);
                 boolean goesOn = ESCAPES.matcher(line).replaceAll("").endsWith("\\");
                 start = goesOn ? line.substring(0, line.length() - 1) : "";
                 if (!goesOn || i == lines.size() - 1) {

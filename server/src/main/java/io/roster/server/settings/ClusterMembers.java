@@ -167,7 +167,9 @@ final class ClusterMembers implements MemberSource {
 
     /** As in the file of Nacos, a line may have several addresses and a comment. Spreadsheets add quotes. */
     private static List<String> addresses(String line) {
-        return Splitter.onPattern("[\\s,;\"]").omitEmptyStrings().splitToList(line.replaceFirst("#.*", ""));
+        return Splitter.onPattern("[\\s\\h\\u200B\\uFEFF,;\"]")
+                .omitEmptyStrings()
+                .splitToList(line.replaceFirst("#.*", ""));
     }
 
     /** A server with addresses of both kinds would be found twice, so IPv6 addresses count only without others. */

@@ -39,16 +39,16 @@ class SettingsFileTest {
     @ValueSource(
             strings = {
                 "port=1\ndata-dir=a",
-                "\uFEFFport=1\r\ndata-dir=a\r\n",
+                "port=1\r\ndata-dir=a\r\n",
                 "port=1\rdata-dir=a\r",
                 "  port = 1 \n\n# 注释\ndata-dir: a\t",
                 "port=1 # ours\ndata-dir=\"a\"",
                 "--port=1\n--data-dir “a”",
-                "port\u00A0=\u00A01\ndata-dir=\\\n  a"
+                "port=1 #\u00A0ours\u3000\ndata-dir=\\\n  a"
             })
     void eachFormGivesTheSameSettings(String text) throws IOException {
-        for (String charset : List.of("UTF-8", "UTF-16")) {
-            ServerConfig config = read(text, charset);
+        for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+            ServerConfig config = read('\uFEFF' + text, charset);
             assertThat(List.of(config.text(Setting.PORT), config.text(Setting.DATA_DIR)))
                     .containsExactly("1", "a");
         }
@@ -76,11 +76,20 @@ class SettingsFileTest {
                 "prot=1|unknown key prot (did you mean: port?)",
                 "port=many|port: many (expected: a number",
                 "data-dir=C:\\roster|a single backslash",
-                "data-dir=größe|not UTF-8"
+                "data-dir=\u00A0a|the invisible character U+00A0"
             })
     void aMistakeIsNamedWithItsLine(String line, String cause) {
-        assertThatThrownBy(() -> read("# first\n" + line, "ISO-8859-1"))
+        assertThatThrownBy(() -> read("# first\n" + line, "UTF-8"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("line 2", cause);
+    }
+
+    /** These forms of UTF-16 have no byte order mark. */
+    @ParameterizedTest
+    @CsvSource({"data-dir=größe, ISO-8859-1", "data-dir=数据, GBK", "port=1, UTF-16LE", "port=1, UTF-16BE"})
+    void anotherEncodingIsRejected(String line, String charset) {
+        assertThatThrownBy(() -> read(line, charset))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("roster.properties is not UTF-8");
     }
 }

@@ -5,6 +5,7 @@ package io.roster.client.internal.session;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.roster.client.internal.shared.HostResolver;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@
 package io.roster.client.internal.session;
 
 import io.grpc.Status;
-import java.security.Security;
+import io.roster.client.internal.shared.PemText;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +53,7 @@ final class ConnectionError {
             String reason = firstLine(causes.get(causes.size() - 1).getMessage());
             return "TLS error: " + (isAboutCertificate ? "certificate not trusted: " : "") + reason
                     + (reason.endsWith(UNSPECIFIC_ALERT) ? "; the server may not trust the client's certificate" : "")
-                    + missingModule();
+                    + PemText.missingModule();
         }
         return status.getCode() + " " + description
                 + (causes.isEmpty() ? "" : ": " + firstLine(causes.get(0).getMessage()));
@@ -62,13 +62,6 @@ final class ConnectionError {
     /** What to append to the error of a connection in plain text. A server with TLS closes it without a word. */
     static String adviceWithoutTls(String error) {
         return error.endsWith("Network closed for unknown reason") ? "; the server may require TLS" : "";
-    }
-
-    /** What to append to a TLS error if the runtime has no elliptic curves, which each handshake needs. */
-    static String missingModule() {
-        return Security.getAlgorithms("KeyFactory").contains("EC")
-                ? ""
-                : "; this Java runtime lacks the module jdk.crypto.ec";
     }
 
     /** The lines after the first one list the handlers of the channel. */

@@ -3,6 +3,7 @@
 package io.roster.client.internal.session;
 
 import io.grpc.ManagedChannel;
+import io.roster.client.internal.shared.PemText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
@@ -24,16 +25,16 @@ public final class TlsFiles implements ChannelFactory {
     private static final Logger log = LoggerFactory.getLogger(TlsFiles.class);
 
     /** The CAs, and for mutual TLS then the certificate and the key. */
-    private volatile List<PemFile> files;
+    private volatile List<PemText> files;
 
     private volatile TlsChannels channels;
     private volatile boolean isFailing;
     private CompletableFuture<?> reading = CompletableFuture.completedFuture(null);
 
     private TlsFiles(Path... paths) throws IOException {
-        List<PemFile> first = new ArrayList<>();
+        List<PemText> first = new ArrayList<>();
         for (Path path : paths) {
-            first.add(PemFile.read(path));
+            first.add(pem(path));
         }
         channels = parse(first);
         files = first;
@@ -73,13 +74,13 @@ public final class TlsFiles implements ChannelFactory {
 
     private void readAgain() {
         try {
-            List<PemFile> next = new ArrayList<>();
-            for (PemFile known : files) {
+            List<PemText> next = new ArrayList<>();
+            for (PemText known : files) {
                 // A pipe can be read only once.
                 if (!Files.isRegularFile(known.path())) {
                     throw new IOException(known + " is missing or not a regular file");
                 }
-                next.add(PemFile.read(known.path()));
+                next.add(pem(known.path()));
             }
             if (!next.equals(files)) {
                 channels = parse(next);
@@ -100,13 +101,18 @@ public final class TlsFiles implements ChannelFactory {
         return failure instanceof FileSystemException ? failure.toString() : String.valueOf(failure.getMessage());
     }
 
-    private static TlsChannels parse(List<PemFile> files) throws IOException {
+    private static PemText pem(Path path) throws IOException {
+        return new PemText(path, Files.readString(path, StandardCharsets.ISO_8859_1));
+    }
+
+    private static TlsChannels parse(List<PemText> files) throws IOException {
         X509Certificate[] authorities = files.get(0).certificates();
         if (files.size() == 1) {
             return TlsChannels.of(authorities).checked();
         }
         X509Certificate[] chain = files.get(1).certificates();
-        return TlsChannels.of(chain, files.get(2).privateKeyOf(chain[0]), authorities)
+        return TlsChannels.of(
+                        chain, files.get(2).privateKeyOf(chain[0], files.get(1).path()), authorities)
                 .checked();
     }
 }

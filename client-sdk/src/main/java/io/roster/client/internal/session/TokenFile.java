@@ -4,6 +4,8 @@ package io.roster.client.internal.session;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -84,9 +86,16 @@ public final class TokenFile implements ClientIdentity {
         } catch (AccessDeniedException denied) {
             throw new IOException(path + " cannot be read: permission denied", denied);
         }
-        // Windows PowerShell redirects output as UTF-16, whose byte order mark begins with FE or FF.
-        boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
-        Matcher content = TOKEN.matcher(new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
+        String text;
+        try {
+            text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException malformed) {
+            throw new IOException(path + " is not UTF-8 (expected: this file saved as UTF-8)", malformed);
+        }
+        Matcher content = TOKEN.matcher(text);
         if (bytes.length > MAX_BYTES || !content.matches()) {
             throw new IOException(path + (bytes.length == 0 ? " is empty" : " contains something other than a token"));
         }

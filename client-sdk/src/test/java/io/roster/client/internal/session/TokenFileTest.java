@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterException;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +37,14 @@ final class TokenFileTest {
 
     @Test
     void aFileFromWindowsIsRead() throws IOException {
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-            Files.writeString(file, "\uFEFFfirst \r\n", charset);
-            assertThat(new TokenFile(file).current()).isEqualTo("first");
-        }
+        Files.writeString(file, "\uFEFFfirst \r\n");
+        assertThat(new TokenFile(file).current()).isEqualTo("first");
+    }
+
+    @Test
+    void theErrorForUtf16NamesTheFileAndTheCause() throws IOException {
+        Files.writeString(file, "first", StandardCharsets.UTF_16);
+        assertThatThrownBy(() -> new TokenFile(file)).hasMessageStartingWith(file + " is not UTF-8");
     }
 
     @Test

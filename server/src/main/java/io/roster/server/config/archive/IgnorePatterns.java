@@ -40,7 +40,7 @@ final class IgnorePatterns {
         if (text.length() > MAX_LENGTH) {
             throw invalid(" is too large", "at most 64 KiB");
         }
-        List<String> all = text.replace("\uFEFF", "").lines().map(String::strip).toList();
+        List<String> all = text.lines().map(String::strip).toList();
         for (int number = all.size(); number > 0; number--) {
             String line = all.get(number - 1);
             if (line.isEmpty() || line.startsWith("#")) {
@@ -49,7 +49,7 @@ final class IgnorePatterns {
             if (line.startsWith("<<<<<<<")) {
                 throw invalid(", line " + number + " starts a merge conflict", "the patterns of one side");
             }
-            if (line.contains("[") || line.contains("\\") || line.contains("\0")) {
+            if (line.contains("[") || line.contains("\\") || line.contains("\uFEFF")) {
                 throw invalid(", line " + number + " is unsupported", "UTF-8 text with names, /, *, ?, ** and !");
             }
             lines.add(line.startsWith("!") ? parse(line.substring(1), Match.INCLUDED) : parse(line, Match.EXCLUDED));

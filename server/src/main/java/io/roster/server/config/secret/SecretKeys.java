@@ -38,6 +38,9 @@ public final class SecretKeys {
     private static final int KEY_BYTES = 32;
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{43}=?");
 
+    /** Also the invisible ones, which a key gains when it is copied from a web page or a chat. */
+    private static final Pattern SPACES = Pattern.compile("[\\p{javaWhitespace}\\h\\u200B\\uFEFF]");
+
     private final Map<String, SecretKey> byId;
 
     private SecretKeys(Map<String, SecretKey> byId) {
@@ -53,7 +56,7 @@ public final class SecretKeys {
         Map<String, SecretKey> byId = new LinkedHashMap<>();
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).split("#", 2)[0].strip();
+            String line = SPACES.matcher(lines.get(i).split("#", 2)[0]).replaceAll("");
             if (KEY.matcher(line).matches()) {
                 byId.put(idOf(line), new SecretKeySpec(Base64.getDecoder().decode(line), "AES"));
             } else if (!line.isEmpty()) {

@@ -9,13 +9,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.roster.server.files.TextBytes;
 import io.roster.server.security.authentication.JsonProblem;
 import io.roster.server.text.Text;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.util.Locale;
 import java.util.Objects;
 import javax.xml.stream.XMLInputFactory;
@@ -72,6 +73,8 @@ final class RegistrationParser {
             JsonProblem problem = JsonProblem.of(malformed, "an object with an instance");
             throw HttpError.invalid(
                     "The registration " + problem.problem() + " (expected: " + problem.expected() + ").");
+        } catch (CharacterCodingException malformed) {
+            throw HttpError.invalid("The registration is not UTF-8 text.");
         } catch (IOException | XMLStreamException malformed) {
             throw HttpError.invalid("The registration is malformed: "
                     + Text.shown(String.valueOf(malformed.getMessage()).replace('\n', ' ')));
@@ -103,12 +106,11 @@ final class RegistrationParser {
         return node;
     }
 
-    private static JsonNode xml(byte[] body) throws XMLStreamException {
+    private static JsonNode xml(byte[] body) throws IOException, XMLStreamException {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
         // Given bytes, the JDK's parser would print an encoding error to the server's standard error.
-        String text = new String(body, StandardCharsets.UTF_8);
-        XMLStreamReader reader = factory.createXMLStreamReader(new StringReader(text.replaceFirst("^\uFEFF", "")));
+        XMLStreamReader reader = factory.createXMLStreamReader(new StringReader(TextBytes.decode(body)));
         reader.nextTag();
         return JSON.createObjectNode().set(reader.getLocalName(), element(reader, 1));
     }

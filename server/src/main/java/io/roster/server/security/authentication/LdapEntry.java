@@ -13,7 +13,6 @@ import io.roster.server.security.ldap.LdapSearch;
 import io.roster.server.text.Text;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,9 +116,9 @@ record LdapEntry(
         }
         String password = nullToEmpty(bindPassword);
         if (bindPasswordFile != null) {
-            byte[] line = SettingFiles.withoutByteOrderMark(SettingFiles.read(
-                    "bindPasswordFile", reader.path(bindPasswordFile), MAX_PASSWORD_BYTES, "a password"));
-            password = CharMatcher.anyOf("\r\n").trimFrom(new String(line, StandardCharsets.UTF_8));
+            String line = SettingFiles.text(
+                    "bindPasswordFile", reader.path(bindPasswordFile), MAX_PASSWORD_BYTES, "a password");
+            password = CharMatcher.anyOf("\r\n").trimFrom(line);
         }
         if (password.isEmpty()) {
             throw reader.file().unusable("has no password for ldap.bindDn", "bindPassword, or one in bindPasswordFile");

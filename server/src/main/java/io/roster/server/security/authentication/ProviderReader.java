@@ -4,19 +4,14 @@ package io.roster.server.security.authentication;
 
 import static com.google.common.base.Strings.nullToEmpty;
 
-import io.roster.server.security.files.SettingFiles;
 import io.roster.server.security.files.UnusableFileException;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.Principal;
+import io.roster.server.security.tls.PemFile;
 import io.roster.server.text.Text;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -29,9 +24,6 @@ record ProviderReader(UsersFile file, UserDirectory directory) {
 
     /** Hex digits. A token has room for about 150 ids. */
     private static final int ID_LENGTH = 12;
-
-    private static final int MAX_CA_BYTES = 1 << 20;
-    private static final String CERTIFICATES = "certificates in PEM";
 
     /** A rule as the file has it. */
     interface RuleEntry {
@@ -103,25 +95,13 @@ record ProviderReader(UsersFile file, UserDirectory directory) {
 
     /** Makes TLS sockets that trust only the CAs in a PEM file. */
     SSLSocketFactory sockets(String caFile) throws UnusableFileException {
-        Path path = path(caFile);
-        byte[] pem = SettingFiles.withoutByteOrderMark(SettingFiles.read("caFile", path, MAX_CA_BYTES, CERTIFICATES));
+        TrustManagerFactory trust = new PemFile("caFile", path(caFile)).trust();
         try {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (Certificate ca :
-                    CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem))) {
-                trusted.setCertificateEntry("ca" + trusted.size(), ca);
-            }
-            if (trusted.size() == 0) {
-                throw new GeneralSecurityException("the file is empty");
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trusted);
             SSLContext tls = SSLContext.getInstance("TLS");
             tls.init(null, trust.getTrustManagers(), null);
             return tls.getSocketFactory();
-        } catch (GeneralSecurityException | IOException unreadable) {
-            throw new UnusableFileException("caFile", path, "contains no readable certificate", CERTIFICATES);
+        } catch (GeneralSecurityException noTls) {
+            throw new IllegalStateException("this JDK has no TLS", noTls);
         }
     }
 }

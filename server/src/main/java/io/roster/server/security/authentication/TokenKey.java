@@ -65,18 +65,17 @@ public record TokenKey(@Nullable Path given, Path directory) {
     }
 
     private static byte[] read(String setting, Path file, String expected) throws UnusableFileException {
-        byte[] key =
-                parse(new String(SettingFiles.read(setting, file, MAX_FILE_BYTES, expected), StandardCharsets.UTF_8));
+        byte[] key = parse(SettingFiles.text(setting, file, MAX_FILE_BYTES, expected));
         if (key == null) {
             throw new UnusableFileException(setting, file, "contains no key", expected);
         }
         return key;
     }
 
-    /** The key in a text; null if it is none. Editors may add a byte order mark and line ends. */
+    /** The key in a text; null if it is none. White space does not count, even if it is invisible. */
     static byte @Nullable [] parse(String text) {
         try {
-            byte[] key = Base64.getDecoder().decode(text.replaceAll("[\\s\\uFEFF]", ""));
+            byte[] key = Base64.getDecoder().decode(text.replaceAll("[\\s\\h\\u200B\\uFEFF]", ""));
             return key.length < BYTES ? null : key;
         } catch (IllegalArgumentException notBase64) {
             return null;

@@ -161,7 +161,7 @@ public final class UsersEditor implements AutoCloseable {
             throw new IOException("it is a symbolic link, so another tool probably manages it");
         }
         FileWatcher.FileStates before = FileWatcher.FileStates.of(List.of(file));
-        ObjectNode users = (ObjectNode) JSON.readTree(file.toFile());
+        ObjectNode users = (ObjectNode) JSON.readTree(new UsersFile(file).json());
         change.accept(users);
         AtomicFiles.replace(file, draft -> {
             PrivateFiles.write(

@@ -172,8 +172,10 @@ public record UsersFile(Path path) {
         return key;
     }
 
-    private String json() throws UnusableFileException {
-        return SettingFiles.text(SETTING, path, MAX_BYTES, EXPECTED);
+    String json() throws UnusableFileException {
+        String json = SettingFiles.text(SETTING, path, MAX_BYTES, EXPECTED);
+        SettingFiles.checkSpaces(SETTING, path, json, 1);
+        return json;
     }
 
     private Content parse(String json) throws UnusableFileException {

@@ -4,19 +4,48 @@ package io.roster.server.security.files;
 
 import com.google.common.base.CharMatcher;
 import io.roster.server.files.FileSlices;
+import io.roster.server.files.TextBytes;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 
 /** Reads the files that settings name. Stateless; thread: any. */
 public final class SettingFiles {
 
+    /** No-break and ideographic spaces, the zero-width space, and a byte order mark inside a text. */
+    private static final CharMatcher INVISIBLE = CharMatcher.anyOf("\u00A0\u3000\u200B\uFEFF");
+
     private SettingFiles() {}
 
-    /** Returns the content of a file; a longer one is refused. */
-    public static byte[] read(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
+    /** Returns the text of a file; a longer one is rejected. */
+    public static String text(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
+        return decode(setting, file, read(setting, file, maxBytes, expected));
+    }
+
+    /** The same for a content that is read already. */
+    public static String decode(String setting, Path file, byte[] content) throws UnusableFileException {
+        try {
+            return TextBytes.decode(content);
+        } catch (IOException malformed) {
+            throw new UnusableFileException(setting, file, "is not UTF-8", "this file saved as UTF-8");
+        }
+    }
+
+    /**
+     * Rejects invisible spaces, which would silently become a part of a name or a path.
+     *
+     * @param firstLine the number of the line at which the text begins in the file
+     */
+    public static void checkSpaces(String setting, Path file, String text, int firstLine) throws UnusableFileException {
+        int at = INVISIBLE.indexIn(text);
+        if (at >= 0) {
+            long line = firstLine - 1 + text.substring(0, at + 1).lines().count();
+            String problem = "has the invisible character U+%04X in line %s".formatted((int) text.charAt(at), line);
+            throw new UnusableFileException(setting, file, problem, "a plain space, or none");
+        }
+    }
+
+    private static byte[] read(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
         // The size of a pipe or a device is unknown.
         try (InputStream in = FileSlices.open(file)) {
             byte[] content = in.readNBytes(maxBytes + 1);
@@ -27,35 +56,5 @@ public final class SettingFiles {
             throw UnusableFileException.unreadable(setting, file, failure, expected);
         }
         throw new UnusableFileException(setting, file, "is larger than " + maxBytes + " bytes", expected);
-    }
-
-    /** The same for a text as editors save it: in UTF-8 or UTF-16, with a byte order mark, with spaces that do not break. */
-    public static String text(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
-        return decode(setting, file, read(setting, file, maxBytes, expected));
-    }
-
-    /** The same for a content that is read already. */
-    public static String decode(String setting, Path file, byte[] content) throws UnusableFileException {
-        String text = new String(withoutByteOrderMark(content), StandardCharsets.UTF_8);
-        int wrong = CharMatcher.anyOf("\uFFFD\0").indexIn(text);
-        if (wrong >= 0) {
-            throw new UnusableFileException(
-                    setting,
-                    file,
-                    "is not UTF-8 in line "
-                            + text.substring(0, wrong + 1).lines().count(),
-                    "this file saved as UTF-8");
-        }
-        return text.replaceAll("[\\uFEFF\\u200B]", "").replaceAll("[\\u00A0\\u3000]", " ");
-    }
-
-    /** Content that begins with the byte order mark of UTF-8 or UTF-16, as plain UTF-8. Other content stays as it is. */
-    public static byte[] withoutByteOrderMark(byte[] bytes) {
-        if (bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[0] ^ bytes[1]) == 1) {
-            return new String(bytes, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8);
-        }
-        boolean isMarked =
-                bytes.length > 2 && bytes[0] == (byte) 0xef && bytes[1] == (byte) 0xbb && bytes[2] == (byte) 0xbf;
-        return isMarked ? Arrays.copyOfRange(bytes, 3, bytes.length) : bytes;
     }
 }

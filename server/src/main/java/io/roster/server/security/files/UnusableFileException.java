@@ -17,6 +17,11 @@ public final class UnusableFileException extends IOException {
         super(setting + ": " + file + " " + problem + " (expected: " + expected + ")");
     }
 
+    /** For an error that names the file already. */
+    public UnusableFileException(String setting, IOException invalid) {
+        super(setting + ": " + invalid.getMessage(), invalid);
+    }
+
     /** An error for a file that cannot be read. */
     public static UnusableFileException unreadable(String setting, Path file, IOException failure, String expected) {
         String reason = failure instanceof NoSuchFileException

@@ -3,16 +3,12 @@
 package io.roster.server.security.tls;
 
 import io.roster.server.security.files.UnusableFileException;
-import java.io.IOException;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -35,24 +31,12 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
 
     /** Creates a trust manager for the authorities in a file. */
     static X509ExtendedTrustManager manager(PemFile authorities) throws UnusableFileException {
-        List<X509Certificate> certificates = authorities.certificates();
-        try {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (int i = 0; i < certificates.size(); i++) {
-                store.setCertificateEntry("authority-" + i, certificates.get(i));
+        for (TrustManager manager : authorities.trust().getTrustManagers()) {
+            if (manager instanceof X509ExtendedTrustManager trust) {
+                return trust;
             }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(store);
-            for (TrustManager manager : factory.getTrustManagers()) {
-                if (manager instanceof X509ExtendedTrustManager trust) {
-                    return trust;
-                }
-            }
-            throw new GeneralSecurityException("this JDK has no trust manager for X.509");
-        } catch (GeneralSecurityException | IOException failure) {
-            throw authorities.unusable("cannot be used: " + failure.getMessage(), "CA certificates");
         }
+        throw authorities.unusable("cannot be used: this JDK has no trust manager for X.509", "CA certificates");
     }
 
     List<X509Certificate> authorities() {

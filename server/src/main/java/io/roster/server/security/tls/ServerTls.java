@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.tls;
 
+import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.roster.server.security.files.FileWatcher;
 import io.roster.server.security.files.UnusableFileException;
 import java.io.IOException;
@@ -39,10 +40,13 @@ public final class ServerTls {
     private final TlsFiles files;
     private final PemFile certificate;
     private final PemFile key;
-    private final ReloadingKeyManager keys;
+
+    /** It also keeps the previous key, so a running TLS handshake finishes with the certificate that it started with. */
+    private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
+
     private final @Nullable ReloadingTrustManager trust;
     private final String authoritySetting;
-    private int reloads;
+    private volatile ServerCertificate current;
     private volatile List<CertificateLifetime> lifetimes;
 
     private ServerTls(TlsFiles files, String authoritySetting) throws UnusableFileException {
@@ -50,8 +54,9 @@ public final class ServerTls {
         this.authoritySetting = authoritySetting;
         this.certificate = new PemFile("tls-cert", files.certificate());
         this.key = new PemFile("tls-key", files.key());
-        ServerCertificate first = ServerCertificate.read(certificate, key, "roster-0");
-        this.keys = new ReloadingKeyManager(first);
+        ServerCertificate first = ServerCertificate.read(certificate, key);
+        keys.updateIdentityCredentials(first.chain().toArray(new X509Certificate[0]), first.key());
+        this.current = first;
         Path authority = files.clientAuthority();
         this.trust = authority == null ? null : ReloadingTrustManager.read(authorities(authority));
         this.lifetimes = lifetimesWith(first.chain());
@@ -85,13 +90,13 @@ public final class ServerTls {
 
     /** Replaces either everything or nothing: a new key with an old certificate would break every TLS handshake. */
     private synchronized void read() throws UnusableFileException {
-        reloads++;
-        ServerCertificate next = ServerCertificate.read(certificate, key, "roster-" + reloads);
+        ServerCertificate next = ServerCertificate.read(certificate, key);
         Path authority = files.clientAuthority();
         if (trust != null && authority != null) {
             trust.replace(ReloadingTrustManager.manager(authorities(authority)));
         }
-        keys.replace(next);
+        keys.updateIdentityCredentials(next.chain().toArray(new X509Certificate[0]), next.key());
+        current = next;
         lifetimes = lifetimesWith(next.chain());
     }
 
@@ -116,7 +121,7 @@ public final class ServerTls {
 
     /** Why others refuse the certificate of this server now, as far as its time is concerned; empty if they do not. */
     public String problem() {
-        return keys.problem();
+        return current.problem();
     }
 
     /** Checks the certificates of clients, in a cluster also those of other servers; null if clients need none. */

@@ -194,7 +194,7 @@ class IssuerTokensTest {
             "audience"             | "clientId"            | has no valid issuer for k8s
             keys.json              | none.json             | does not exist
             keys.json              | users.json            | expected: a JSON Web Key Set
-            "rules"                | "caFile": "keys.json", "rules" | contains no readable certificate
+            "rules"                | "caFile": "keys.json", "rules" | contains no certificate
             "rules"                | "clientId": "a", "redirectUris": ["http://roster.example/ui/"], "rules" | https
             "rules"                | "clientId": "a", "redirectUris": ["https://roster.example"], "rules" | ending in /ui/
             "value": "tools"       | "value": ""           | a rule without a condition

@@ -48,7 +48,7 @@ class LdapEntryTest {
             "bindPassword": ""                               | has no password
             "bindPasswordFile": "gone"                       | one of them
             "bindPassword": null, "bindPasswordFile": "gone" | gone does not exist
-            "caFile": "users.json"                           | no readable certificate
+            "caFile": "users.json"                           | no certificate
             "userBase": "example.com"                        | ldap.userBase
             "userAttribute": "uid={0}"                       | ldap.userAttribute
             "userFilter": "(uid={0})"                        | without placeholders

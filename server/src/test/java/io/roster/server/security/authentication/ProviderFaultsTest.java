@@ -161,7 +161,7 @@ class ProviderFaultsTest {
         provider.start();
         assertNoLogin(discovery, "certification path");
         Path file = Files.writeString(users.resolveSibling("ca.pem"), "half written");
-        assertNoLogin(discovery, "contains no readable certificate");
+        assertNoLogin(discovery, "contains no certificate");
 
         next.certificateIn(file);
 

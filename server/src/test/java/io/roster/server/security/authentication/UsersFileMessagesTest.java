@@ -46,6 +46,15 @@ class UsersFileMessagesTest {
     }
 
     @Test
+    void anInvisibleSpaceIsShownWithItsLine(@TempDir Path folder) throws IOException {
+        UsersFile file = new UsersFile(Files.writeString(
+                folder.resolve("users.json"),
+                "{\"anonymous\": {\"grants\":\n[{\"role\": \"read\", \"namespace\": \"prod\u200B\"}]}}"));
+
+        assertThatThrownBy(file::read).hasMessageContaining("users.json has the invisible character U+200B in line 2");
+    }
+
+    @Test
     void anInvalidNameIsShownWithItsLine(@TempDir Path folder) {
         UsersFile file = new UsersFile(new UsersText().user("Ann Lee", "read *").in(folder.resolve("users.json")));
 

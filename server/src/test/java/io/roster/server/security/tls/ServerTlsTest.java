@@ -119,6 +119,15 @@ class ServerTlsTest {
     }
 
     @Test
+    void aChainOutOfOrderIsRejected() throws IOException {
+        String own = Files.readString(certificate);
+        Files.writeString(certificate, own + Files.readString(authority.certificateIn(folder.resolve("ca.pem"))));
+        assertThat(certificateOf(open())).isEqualTo("CN=first");
+        Files.writeString(certificate, own + own);
+        refused("tls-cert", "a certificate chain in order");
+    }
+
+    @Test
     void missingAndInvalidFilesAreRefusedWithOneLine() throws IOException {
         Path full = Files.copy(certificate, folder.resolve("kept.pem"));
         Files.delete(certificate);
@@ -134,7 +143,7 @@ class ServerTlsTest {
         Files.writeString(key, "-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n");
         refused("tls-key", "does not match the certificate");
         Files.writeString(key, "-----BEGIN PRIVATE KEY-----\nAAAAA\n-----END PRIVATE KEY-----\n");
-        refused("tls-key", "contains an unreadable private key");
+        refused("tls-key", "contains invalid Base64");
         Files.writeString(key, pem);
         refused("tls-key", "contains no private key");
         Files.writeString(key, "x".repeat(2 << 20));

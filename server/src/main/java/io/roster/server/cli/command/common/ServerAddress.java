@@ -7,19 +7,16 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.server.cli.logging.Logging;
 import io.roster.server.files.PrivateFiles;
-import io.roster.server.security.files.SettingFiles;
+import io.roster.server.security.files.UnusableFileException;
 import io.roster.server.security.tls.ClientCertificate;
+import io.roster.server.security.tls.PemFile;
+import io.roster.server.shared.HostResolver;
 import io.roster.server.text.Endpoint;
 import io.roster.server.text.Host;
 import io.roster.server.text.Text;
-import io.roster.server.transport.netty.HostResolver;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -80,25 +77,19 @@ public record ServerAddress(
 
     private static TrustManagerFactory trust(@Nullable InputFile authorities) {
         try {
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(authorities == null ? null : certificates(authorities));
-            return trust;
+            if (authorities != null) {
+                return new PemFile("--ca", authorities.path(), authorities.read(MAX_CA_BYTES)).trust();
+            }
+            TrustManagerFactory ofJvm = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            ofJvm.init((KeyStore) null);
+            return ofJvm;
+        } catch (UnusableFileException invalid) {
+            throw new CommandException(String.valueOf(invalid.getMessage()));
         } catch (IOException unreadable) {
             throw new CommandException("--ca: " + PrivateFiles.problem(unreadable));
         } catch (GeneralSecurityException unusable) {
-            throw new CommandException("--ca: " + authorities + " cannot be used (expected: certificates in PEM)");
+            throw new CommandException("Java's trust store cannot be used: " + unusable.getMessage());
         }
-    }
-
-    private static KeyStore certificates(InputFile file) throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        try (InputStream pem = new ByteArrayInputStream(SettingFiles.withoutByteOrderMark(file.read(MAX_CA_BYTES)))) {
-            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-                store.setCertificateEntry("ca" + store.size(), each);
-            }
-        }
-        return store;
     }
 
     /** A valid address for an error message. It names the port if the user has not. */

@@ -4,7 +4,6 @@ package io.roster.server.cli.command.common;
 
 import io.roster.server.security.files.SettingFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 
 /** The file of {@code --token-file}. Another process may renew its token while a command runs. Thread: any. */
 final class TokenFile {
@@ -36,6 +35,6 @@ final class TokenFile {
     private static String read(InputFile file) throws IOException {
         byte[] bytes = file.read(MAX_BYTES, "one token, for --token-file");
         return Connection.checkedToken(
-                new String(SettingFiles.withoutByteOrderMark(bytes), StandardCharsets.UTF_8).strip());
+                SettingFiles.decode("--token-file", file.path(), bytes).strip());
     }
 }

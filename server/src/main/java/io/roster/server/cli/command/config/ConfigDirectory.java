@@ -9,6 +9,7 @@ import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.config.archive.FileFilter;
 import io.roster.server.config.archive.FileFilter.Verdict;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.files.TextBytes;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -164,11 +165,10 @@ final class ConfigDirectory {
     }
 
     private static FileFilter filter(Path file, ByteString patterns) {
-        if (!patterns.isValidUtf8()) {
-            throw new CommandException(file + " has another encoding (expected: UTF-8)");
-        }
         try {
-            return new FileFilter(patterns.toStringUtf8());
+            return new FileFilter(TextBytes.decode(patterns.toByteArray()));
+        } catch (IOException malformed) {
+            throw new CommandException(file + " has another encoding (expected: UTF-8)");
         } catch (RegistryException unsupported) {
             throw new CommandException(unsupported.text());
         }

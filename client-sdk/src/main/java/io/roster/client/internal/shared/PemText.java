@@ -1,14 +1,13 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.client.internal.session;
+package io.roster.client.internal.shared;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
+import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -19,21 +18,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The content of a PEM file at one moment. Its errors name the file, and never quote it. Immutable. */
-record PemFile(Path path, String text) {
+public record PemText(Path path, String text) {
 
-    /** As lenient as Netty's reader, which earlier releases used. The last group is missing if the file ends early. */
+    /** As lenient as Netty's reader. The last group is missing if the file ends early. */
     private static final Pattern BLOCK =
             Pattern.compile("(?s)-BEGIN\\s([^-\\r\\n]*)-*+(.*?)(?:(-END\\s[^-\\r\\n]*-)|\\z)");
 
     private static final Pattern ENCRYPTED_KEY =
             Pattern.compile("-BEGIN ENCRYPTED PRIVATE KEY-|Proc-Type: *4, *ENCRYPTED");
 
-    static PemFile read(Path path) throws IOException {
-        return new PemFile(path, new String(Files.readAllBytes(path), StandardCharsets.ISO_8859_1));
-    }
-
     /** The certificates in the order of the file; at least one. */
-    X509Certificate[] certificates() throws IOException {
+    public X509Certificate[] certificates() throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (byte[] der : blocks("CERTIFICATE")) {
             try {
@@ -44,30 +39,38 @@ record PemFile(Path path, String text) {
             }
         }
         if (certificates.isEmpty()) {
-            throw new IOException(path + " contains no certificate (expected: PEM format)");
+            throw new IOException(path + " contains no certificate (expected: certificates in PEM)");
         }
         return certificates.toArray(new X509Certificate[0]);
     }
 
     /** The private key of the file, which must belong to the certificate. */
-    PrivateKey privateKeyOf(X509Certificate certificate) throws IOException {
+    public PrivateKey privateKeyOf(X509Certificate certificate, Path certificateFile) throws IOException {
         if (ENCRYPTED_KEY.matcher(text).find()) {
             throw new IOException(path + " contains an encrypted private key"
                     + " (expected: an unencrypted one, as openssl pkey writes it)");
         }
         List<byte[]> keys = blocks("PRIVATE KEY");
         if (keys.isEmpty()) {
-            throw new IOException(path + " contains no private key (expected: PEM format)");
+            throw new IOException(path + " contains no private key (expected: PKCS #1, SEC 1 or PKCS #8 in PEM)");
         }
         try {
             return PrivateKeys.matching(certificate.getPublicKey(), keys.get(0))
-                    .orElseThrow(() -> new IOException(path + " does not match the certificate"));
+                    .orElseThrow(() -> new IOException(
+                            path + " does not match the certificate (expected: the key of " + certificateFile + ")"));
         } catch (GeneralSecurityException unknownAlgorithm) {
             throw new IOException(
                     "this Java runtime cannot read the key in " + path + ": " + unknownAlgorithm.getMessage()
-                            + ConnectionError.missingModule(),
+                            + missingModule(),
                     unknownAlgorithm);
         }
+    }
+
+    /** What to append to a TLS error if the runtime has no elliptic curves, which each handshake needs. */
+    public static String missingModule() {
+        return Security.getAlgorithms("KeyFactory").contains("EC")
+                ? ""
+                : "; this Java runtime lacks the module jdk.crypto.ec";
     }
 
     private List<byte[]> blocks(String kind) throws IOException {

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.client.internal.session;
+package io.roster.client.internal.shared;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.EquivalentAddressGroup;
@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a host name that gRPC's own resolver rejects because {@link URI} does, such as Docker Swarm's {@code shop_roster}.
- * The server has a copy of it. The synchronization context of the channel owns all state.
+ * The synchronization context of the channel owns all state.
  */
-final class HostResolver extends NameResolver {
+public final class HostResolver extends NameResolver {
     /** The JDK rejects such a name, whatever the certificate says (sun.security.util.HostnameChecker). */
-    private static final String UNVERIFIABLE =
+    public static final String UNVERIFIABLE =
             "TLS cannot verify a host name with an underscore; use an alias without one, or an IP address";
 
     private static final String SCHEME = "host";
+    private static final String TARGET = SCHEME + ":///";
 
     private final String host;
     private final int port;
@@ -45,15 +46,39 @@ final class HostResolver extends NameResolver {
     }
 
     /** Begins a channel to any host. It uses this resolver only if the name needs it. */
-    @SuppressWarnings("deprecation") // gRPC 1.68 has no other way to give one channel a resolver.
-    static NettyChannelBuilder channelTo(String host, int port, ChannelCredentials credentials) {
+    public static NettyChannelBuilder channelTo(String host, int port, ChannelCredentials credentials) {
         if (isUriHost(host)) {
             return NettyChannelBuilder.forAddress(host, port, credentials);
         }
-        return NettyChannelBuilder.forTarget(SCHEME + ":///", credentials).nameResolverFactory(new Factory() {
+        boolean isEncrypted = !(credentials instanceof InsecureChannelCredentials);
+        return resolving(NettyChannelBuilder.forTarget(TARGET, credentials), host, port, isEncrypted);
+    }
+
+    /** The same for a caller that sets up TLS or plain text on the builder. */
+    public static NettyChannelBuilder channelTo(String host, int port, boolean isEncrypted) {
+        if (isUriHost(host)) {
+            return NettyChannelBuilder.forAddress(host, port);
+        }
+        return resolving(NettyChannelBuilder.forTarget(TARGET), host, port, isEncrypted);
+    }
+
+    /** Begins a channel to a resolved address, whatever its name is. Such a channel uses no proxy. */
+    public static NettyChannelBuilder channelTo(InetSocketAddress address) {
+        if (isUriHost(address.getHostString())) {
+            return NettyChannelBuilder.forAddress(address);
+        }
+        return NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(address.getAddress().getHostAddress(), address.getPort()))
+                .overrideAuthority(address.getHostString());
+    }
+
+    @SuppressWarnings("deprecation") // gRPC 1.68 has no other way to give one channel a resolver.
+    private static NettyChannelBuilder resolving(
+            NettyChannelBuilder channel, String host, int port, boolean isEncrypted) {
+        return channel.nameResolverFactory(new Factory() {
             @Override
             public NameResolver newNameResolver(URI target, Args args) {
-                return new HostResolver(host, port, !(credentials instanceof InsecureChannelCredentials), args);
+                return new HostResolver(host, port, isEncrypted, args);
             }
 
             @Override

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.server.transport.netty;
+package io.roster.server.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.client.internal.session;
+package io.roster.client.internal.shared;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -15,7 +15,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Decodes private keys, of which the JDK reads only PKCS #8. The server has a copy of it. Stateless; thread: any. */
+/** Decodes private keys, of which the JDK reads only PKCS #8. Stateless; thread: any. */
 final class PrivateKeys {
 
     private static final int SEQUENCE = 0x30;
