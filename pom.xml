@@ -73,6 +73,10 @@ SPDX-License-Identifier: Apache-2.0
     <logback.version>1.6.10</logback.version>
     <jackson.version>2.23.1</jackson.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-io.version>2.22.0</commons-io.version>
+    <commons-lang3.version>3.22.0</commons-lang3.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
@@ -315,6 +319,27 @@ SPDX-License-Identifier: Apache-2.0
         <version>${jspecify.version}</version>
       </dependency>
 
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
+      </dependency>
+      <!-- Commons Compress asks for older releases of these. -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons-lang3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
+      </dependency>
       <!-- gRPC and protobuf disagree among themselves on these. -->
       <dependency>
         <groupId>com.google.guava</groupId>

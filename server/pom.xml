@@ -68,6 +68,10 @@ SPDX-License-Identifier: Apache-2.0
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+    </dependency>
     <!-- Tests compare the syntax check with the parser of the oldest supported Spring Boot, which is the strictest. -->
     <dependency>
       <groupId>org.yaml</groupId>

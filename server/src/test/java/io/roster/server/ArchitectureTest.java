@@ -61,6 +61,7 @@ class ArchitectureTest {
             "com\\.fasterxml\\.jackson\\.dataformat\\.",
             "com\\.fasterxml\\.jackson\\.[\\w.]+\\.(create\\w*Parser|readTree|readValue|reader)",
             "com\\.google\\.gson\\.",
+            "org\\.apache\\.commons\\.compress\\.",
             "com\\.google\\.protobuf\\.util\\.JsonFormat\\$Parser",
             "com\\.nimbusds\\.[\\w.]+\\.parse\\(",
             "com\\.github\\.difflib\\.",

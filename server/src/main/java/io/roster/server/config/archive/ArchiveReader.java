@@ -12,6 +12,7 @@ import io.roster.server.config.ConfigAttributes;
 import io.roster.server.config.ConfigCheck;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.files.TextBytes;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
@@ -48,8 +49,15 @@ final class ArchiveReader {
     private boolean hasFilesOfGit;
 
     ArchiveReader(byte[] archive) {
-        ZipEntries zip = new ZipEntries(archive);
-        isFromGit = zip.isFromGit();
+        isFromGit = ZipEntries.isFromGit(archive);
+        try (ZipEntries zip = new ZipEntries(archive)) {
+            addAll(zip);
+        } catch (IOException damaged) {
+            throw notAZipFile(damaged);
+        }
+    }
+
+    private void addAll(ZipEntries zip) {
         int left = MAX_BYTES;
         for (int count = 1; zip.hasNext(); count++) {
             int maxBytes = left;
@@ -70,8 +78,12 @@ final class ArchiveReader {
         try {
             return zip.next(maxBytes);
         } catch (IOException damaged) {
-            throw invalid(String.valueOf(damaged.getMessage()), "a zip file");
+            throw notAZipFile(damaged);
         }
+    }
+
+    private static RegistryException notAZipFile(IOException damaged) {
+        return invalid(String.valueOf(damaged.getMessage()), "a zip file");
     }
 
     private void add(String path, byte[] content) {
@@ -247,13 +259,20 @@ final class ArchiveReader {
         return Utf8.isWellFormed(content) && !Bytes.contains(content, (byte) 0);
     }
 
-    /** Without a byte order mark. */
     private static String text(String name, byte[] content) {
-        if (!isText(content)) {
+        // The buffer takes up to three bytes for each character, and the string takes two.
+        Work.checkRoomFor(5L * content.length);
+        String text = Work.run(() -> decode(name, content));
+        Work.keep(text);
+        return text;
+    }
+
+    private static String decode(String name, byte[] content) {
+        try {
+            return TextBytes.decode(content);
+        } catch (IOException malformed) {
             throw invalid(name + " is not UTF-8 text", "this file saved as UTF-8");
         }
-        String text = Work.decode(content);
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     /** The applications by their keys; see {@link ConfigArchive#APPS}. */

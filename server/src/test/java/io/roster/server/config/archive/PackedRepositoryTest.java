@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.config.ConfigAttribute;
 import io.roster.server.config.ConfigAttributes;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,7 +159,10 @@ class PackedRepositoryTest {
                     isVersion1,
                     1 << 20);
 
-            assertThat(new ZipEntries(export).next(100).name()).isEqualTo(path);
+            assertThat(new ZipInputStream(new ByteArrayInputStream(export))
+                            .getNextEntry()
+                            .getName())
+                    .isEqualTo(path);
             ConfigArchive.Item read = ConfigArchive.read(
                             export, new ConfigArchive.Target("public", "", ""), (stored, name) -> true)
                     .items()

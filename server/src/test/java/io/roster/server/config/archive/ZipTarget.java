@@ -72,14 +72,15 @@ public final class ZipTarget implements FuzzTarget {
         }
     }
 
-    /** Null if the JDK rejects the file; it is stricter. */
+    /** Null if the JDK rejects the file, or stops before the central directory and so misses entries. */
     private static @Nullable List<String> contentsInJdk(byte[] archive) {
         List<String> contents = new ArrayList<>();
         try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(archive), ISO_8859_1)) {
             while (zip.getNextEntry() != null) {
                 contents.add(new String(zip.readAllBytes(), UTF_8));
             }
-            return contents;
+            int listed = new String(archive, ISO_8859_1).split("PK\1\2", -1).length - 1;
+            return contents.size() < listed ? null : contents;
         } catch (IOException | IllegalArgumentException rejected) {
             return null;
         }
