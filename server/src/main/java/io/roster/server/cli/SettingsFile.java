@@ -27,6 +27,7 @@ final class SettingsFile {
     static final SettingsFile NONE = new SettingsFile("");
 
     private static final int MAX_BYTES = 1 << 20;
+    private static final String EXPECTED = "lines of key=value";
 
     /** What is left of a line without these has no backslash, or it is a path of Windows. */
     private static final Pattern ESCAPES = Pattern.compile("\\\\(u\\p{XDigit}{4}|[\\\\:=#! ])");
@@ -47,7 +48,7 @@ final class SettingsFile {
         try {
             InputFile input = new InputFile(name);
             List<String> lines = SettingFiles.decode(
-                            "config", input.path(), input.readSetting("config", MAX_BYTES, "lines of key=value"))
+                            "config", input.path(), input.readSetting("config", MAX_BYTES, EXPECTED), EXPECTED)
                     .lines()
                     .toList();
             String start = "";

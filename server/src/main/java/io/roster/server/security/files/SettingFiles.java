@@ -19,15 +19,16 @@ public final class SettingFiles {
 
     /** Returns the text of a file; a longer one is rejected. */
     public static String text(String setting, Path file, int maxBytes, String expected) throws UnusableFileException {
-        return decode(setting, file, read(setting, file, maxBytes, expected));
+        return decode(setting, file, read(setting, file, maxBytes, expected), expected);
     }
 
     /** The same for a content that is read already. */
-    public static String decode(String setting, Path file, byte[] content) throws UnusableFileException {
+    public static String decode(String setting, Path file, byte[] content, String expected)
+            throws UnusableFileException {
         try {
             return TextBytes.decode(content);
         } catch (IOException malformed) {
-            throw new UnusableFileException(setting, file, "is not UTF-8", "this file saved as UTF-8");
+            throw new UnusableFileException(setting, file, "is not UTF-8 text", expected);
         }
     }
 

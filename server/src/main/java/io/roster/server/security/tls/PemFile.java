@@ -74,7 +74,7 @@ public record PemFile(String setting, Path path, byte @Nullable [] content) {
     private PemText read(String expected) throws UnusableFileException {
         String text = content == null
                 ? SettingFiles.text(setting, path, MAX_BYTES, expected)
-                : SettingFiles.decode(setting, path, content);
+                : SettingFiles.decode(setting, path, content, expected);
         return new PemText(path, text);
     }
 }

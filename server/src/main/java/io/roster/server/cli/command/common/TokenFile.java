@@ -34,7 +34,7 @@ final class TokenFile {
 
     private static String read(InputFile file) throws IOException {
         byte[] bytes = file.read(MAX_BYTES, "one token, for --token-file");
-        return Connection.checkedToken(
-                SettingFiles.decode("--token-file", file.path(), bytes).strip());
+        return Connection.checkedToken(SettingFiles.decode("--token-file", file.path(), bytes, "one token")
+                .strip());
     }
 }
