@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.roster.client.RosterClient;
 import io.roster.it.fixture.ExternalProgram;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.nacos.NacosVersion;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,10 +97,19 @@ class PasswordChangeIT {
     }
 
     @Test
-    void aReleasedSdkIsListedWithoutTheSecretUntilItStops() throws Exception {
+    void anSdkThatCannotLogInAgainIsListedWithoutTheSecretUntilItStops() throws Exception {
         LoggedInFleet fleet = startFleet(1_800_000);
-        AutoCloseable client = fleet.start(fleet.program(ReleasedState.newest()));
-        fleet.awaitFleet();
+        RosterClient client = RosterClient.builder()
+                .servers(fleet.address)
+                .token(fleet.call("Auth/Login {'user':'orders','password':'first'}")
+                        .required("accessToken")
+                        .asText())
+                .timeout(Timeouts.EVENT)
+                .build();
+        opened.push(client);
+        CompletableFuture<String> first = new CompletableFuture<>();
+        client.configs().subscribe("secret", config -> first.complete(config.orElseThrow().content()));
+        assertThat(first).succeedsWithin(Timeouts.EVENT).isEqualTo("old secret");
 
         fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'second'}");
         fleet.publish("secret", fleet.seal("new secret"));
