@@ -58,9 +58,13 @@ final class NacosGrpcConnection implements NacosConnection, StreamObserver<Paylo
             ObjectNode request = JsonNodeFactory.instance.objectNode().put("listen", true);
             ArrayNode contexts = request.putArray("configListenContexts");
             md5s.forEach((key, md5) -> contexts.add(name(key).put("md5", md5)));
-            successful(ask("ConfigBatchListenRequest", request))
-                    .path("changedConfigs")
-                    .forEach(each -> changed.add(each.path("dataId").asText()));
+            JsonNode response = ask("ConfigBatchListenRequest", request);
+            // The Java client keeps its connection after this failure, and waits for a notification.
+            if (!response.path("message").asText().contains("repeat the request")) {
+                successful(response)
+                        .path("changedConfigs")
+                        .forEach(each -> changed.add(each.path("dataId").asText()));
+            }
             return changed;
         }
         Payload push = pushes.poll(WAIT_MS, TimeUnit.MILLISECONDS);
