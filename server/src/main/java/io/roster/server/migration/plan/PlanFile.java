@@ -5,6 +5,7 @@ package io.roster.server.migration.plan;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.PrivateFiles;
@@ -15,15 +16,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
 /**
- * The file {@code move.plan}. It is one {@link SavedMove}, so that release 0.3 reads it. The checksum field comes first: a
- * truncated file must not look like one of that version, which has none. Used by one thread at a time.
+ * The file {@code move.plan}, which is one {@link SavedMove}. The checksum field comes first: a truncated file must not
+ * look like an old one, which has none. Used by one thread at a time.
  */
 public record PlanFile(Path path) {
 
     private static final int FORMAT_VERSION = 5;
-
-    /** A file has the lowest version with all of its fields, so that a downgrade keeps the migration if it can. */
-    private static final int VERSION_WITHOUT_VERDICT = 3;
 
     /** The tag and the value of the checksum. */
     private static final int HEADER_BYTES = 5;
@@ -55,7 +53,7 @@ public record PlanFile(Path path) {
         return saved.toBuilder()
                 .clearChecksum()
                 .clearFormatVersion()
-                .setPlan(PlanEnvelope.unwrap(saved.getPlan()))
+                .setPlan(unwrap(saved.getPlan()))
                 .build();
     }
 
@@ -67,17 +65,20 @@ public record PlanFile(Path path) {
                         && !saved.getPlan().getId().isEmpty();
     }
 
+    /** The version of the outer plan counts, because it may have been raised since. */
+    private static MovePlan unwrap(MovePlan plan) {
+        return plan.hasWrapped()
+                ? plan.getWrapped().toBuilder().setVersion(plan.getVersion()).build()
+                : plan;
+    }
+
     private IOException unusable(String problem) {
         return new IOException(path + " " + problem + ". Unless another member has the plan, begin again with "
                 + "roster migrate check --read-only and roster migrate start --read-only");
     }
 
     void write(SavedMove saved) throws IOException {
-        byte[] body = saved.toBuilder()
-                .setFormatVersion(saved.hasVerdict() ? FORMAT_VERSION : VERSION_WITHOUT_VERDICT)
-                .setPlan(PlanEnvelope.wrap(saved.getPlan()))
-                .build()
-                .toByteArray();
+        byte[] body = saved.toBuilder().setFormatVersion(FORMAT_VERSION).build().toByteArray();
         byte[] header =
                 SavedMove.newBuilder().setChecksum(checksum(body, 0)).build().toByteArray();
         PrivateFiles.createDirectories(

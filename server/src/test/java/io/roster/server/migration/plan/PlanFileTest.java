@@ -7,9 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.SavedMove;
-import io.roster.proto.cluster.v1.SourceVerdict;
 import io.roster.proto.v1.CheckSourceRequest;
-import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveStatus.State;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,37 +51,23 @@ class PlanFileTest {
     }
 
     @Test
-    void onlyAVerdictRaisesTheVersion() throws IOException {
-        file.write(SAVED);
-        assertThat(SavedMove.parseFrom(Files.readAllBytes(path)).getFormatVersion())
-                .isEqualTo(3);
-
-        SavedMove judged = SAVED.toBuilder()
-                .setVerdict(SourceVerdict.newBuilder().setPlanId("plan").setVersion(1))
-                .build();
-        file.write(judged);
-        assertThat(SavedMove.parseFrom(Files.readAllBytes(path)).getFormatVersion())
-                .isEqualTo(5);
-        assertThat(file.read()).isEqualTo(judged);
-    }
-
-    @Test
     void aFileWithoutVersionAndChecksumOpens() throws IOException {
         Files.write(path, SAVED.toByteArray());
         assertThat(file.read()).isEqualTo(SAVED);
     }
 
     @Test
-    void anOlderServerSeesAReadOnlyPlanAsAFailedCheckWithoutASource() throws IOException {
-        SavedMove readOnly =
-                SAVED.toBuilder().setPlan(PLAN.toBuilder().setReadOnly(true)).build();
-        file.write(readOnly);
+    void aWrappedPlanOpensWithTheVersionOfItsEnvelope() throws IOException {
+        MovePlan readOnly = PLAN.toBuilder().setReadOnly(true).build();
+        MovePlan.Builder envelope = MovePlan.newBuilder()
+                .setId("plan")
+                .setVersion(8)
+                .setState(State.STATE_CHECKED)
+                .setWrapped(readOnly);
+        Files.write(path, SAVED.toBuilder().setPlan(envelope).build().toByteArray());
 
-        MovePlan seen = SavedMove.parseFrom(Files.readAllBytes(path)).getPlan();
-        assertThat(seen.getState()).isEqualTo(State.STATE_CHECKED);
-        assertThat(seen.hasSource()).isFalse();
-        assertThat(seen.getCheck().getFindings(0).getKind()).isEqualTo(MoveFinding.Kind.KIND_PROBLEM);
-        assertThat(file.read()).isEqualTo(readOnly);
+        assertThat(file.read().getPlan())
+                .isEqualTo(readOnly.toBuilder().setVersion(8).build());
     }
 
     private void assertRejected(byte[] bytes) throws IOException {
