@@ -440,11 +440,6 @@ public final class ConfigState {
         return maxSize;
     }
 
-    /** Whether the entries, with the deleted ones, have used up half of the limit on their number. */
-    public boolean isHalfFull() {
-        return size() >= maxSize / 2;
-    }
-
     /** How many configurations exist. */
     public int count() {
         return count.get();

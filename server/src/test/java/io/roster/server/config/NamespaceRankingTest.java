@@ -97,7 +97,6 @@ class NamespaceRankingTest {
             small.apply(publication(key(name), "", 1), UNLIMITED);
             small.apply(new ConfigCommand.Remove(key(name), "", ConfigCommand.Condition.NONE, change()), UNLIMITED);
         }
-        assertThat(small.isHalfFull()).isTrue();
         assertThatThrownBy(() -> small.apply(publication(key("prod/G/a"), "", 1), UNLIMITED.byNamespace(false)))
                 .as("as on release 0.7")
                 .hasMessageContaining("limit of 2");

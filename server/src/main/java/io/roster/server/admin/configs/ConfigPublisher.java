@@ -62,11 +62,8 @@ public final class ConfigPublisher {
 
     /** A removal as in Nacos: of one version only. */
     public ConfigCommand removalOfOne(ConfigKey key, String gray, ConfigChange change) {
-        ConfigEntry entry = store.configs().find(key);
-        // Older servers know the command without the flag.
-        boolean keepsGray = gray.isEmpty() && entry != null && !entry.grays().isEmpty();
         return new ConfigCommand.Remove(
-                key, ConfigRules.removedGray(gray), ConfigCommand.Condition.NONE, change, keepsGray);
+                key, ConfigRules.removedGray(gray), ConfigCommand.Condition.NONE, change, gray.isEmpty());
     }
 
     /** Changes the configuration of a permit. Completes with the revision of the change. */

@@ -40,10 +40,8 @@ public final class NamespaceCalls {
         methods.later(OperatorGrpc.getSetNamespaceMethod(), (request, caller) -> {
             access.authorizeAll(caller, Role.OPERATE, "SetNamespace");
             Namespace namespace = NativeDecoder.within("namespace", () -> decoder.namespace(request.getNamespace()));
-            // Older servers know the command without the flag.
-            boolean removesParent = request.getNamespace().hasParent()
-                    && namespace.parent().isEmpty()
-                    && !parentOf(caller, namespace).isEmpty();
+            boolean removesParent =
+                    request.getNamespace().hasParent() && namespace.parent().isEmpty();
             NamespaceCommand put = new NamespaceCommand.Put(namespace, DeclareService.Condition.ALWAYS, removesParent);
             return namespaces
                     .execute(caller, put)

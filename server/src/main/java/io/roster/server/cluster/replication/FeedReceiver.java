@@ -71,10 +71,7 @@ final class FeedReceiver {
             case BEACON -> {
                 beacon = message.getBeacon();
                 // The member's clients may come here, and ignore a list with a lower time than they have.
-                context.registry()
-                        .clock()
-                        .rising()
-                        .raiseTo(beacon.getRisingClockMs() == 0 ? beacon.getClockMs() : beacon.getRisingClockMs());
+                context.registry().clock().rising().raiseTo(beacon.getRisingClockMs());
                 call.requestOne();
             }
             case MARK -> {

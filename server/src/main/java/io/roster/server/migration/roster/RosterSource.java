@@ -34,7 +34,6 @@ import io.roster.proto.v1.Subscribe;
 import io.roster.proto.v1.Unsubscribe;
 import io.roster.proto.xds.Listener;
 import io.roster.server.admin.api.NativeEncoder;
-import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
@@ -259,7 +258,7 @@ public final class RosterSource implements SourceReader, SourceWriter, ClientRea
                 new InstanceKey(sent.getIp(), sent.getPort(), sent.getCluster()),
                 sent.getWeight(),
                 sent.getEnabled(),
-                ServiceEncoder.completed(claim).getInstance().getHealthy(),
+                sent.getHealthy(),
                 sent.getMetadataMap());
         return new InstanceOverride(
                         override.hasEnabled() ? (Boolean) override.getEnabled() : null,

@@ -117,7 +117,7 @@ final class DurableServices {
     }
 
     /** Whether a command may begin or end the slow start of a persistent instance. */
-    synchronized boolean mayStart(DurableCommand<?> command) {
+    private boolean mayStart(DurableCommand<?> command) {
         ServiceData data = data(command.service());
         return command instanceof DurableCommand.RegisterPersistentInstances register
                 ? data.hasSlowStart() || register.instances().stream().anyMatch(ServiceData::hasOwnSlowStart)

@@ -315,7 +315,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         long revision = configs().revision();
         return typed(
                 submit(stored.setRevisionBase(changesSettings && RevisionRanges.isRestored(revision) ? revision : 0)
-                        .setAtMs(services().mayStart(command) ? applier.wallClockMs() : 0)
+                        .setAtMs(applier.wallClockMs())
                         .setRequestKey(requestKey)));
     }
 

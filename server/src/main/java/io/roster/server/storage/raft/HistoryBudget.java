@@ -75,18 +75,9 @@ final class HistoryBudget {
         }
     }
 
-    /**
-     * The limits with the budget. It is left out while it is far away, so that the command needs no newer format than
-     * its effect does.
-     */
+    /** The limits with the budget. */
     HistoryLimits addTo(HistoryLimits limits) {
-        HistorySize budget = of(disk.recent());
-        if (configured == null
-                && !state.get().configs().isHalfFull()
-                && !droppable().exceeds(new HistorySize(budget.memory() / 2, budget.disk() / 2))) {
-            return limits;
-        }
-        return limits.withBudget(budget).byNamespace(true);
+        return limits.withBudget(of(disk.recent())).byNamespace(true);
     }
 
     /** Whether any command about configurations would drop versions now. */
