@@ -154,7 +154,7 @@ public final class ConfigParts {
         rolloutChecks = new RolloutChecks(
                 store, secretChecks, observer, prometheus, registry, members, access.audit(), state, workers);
         starting = new StartingClients(store, rolloutChecks, clock);
-        rollouts = new Rollouts(store, contentReads, secretChecks, publisher, observer, prometheus, rolloutChecks);
+        rollouts = new Rollouts(store, secretChecks, publisher, observer, prometheus, rolloutChecks);
         outdatedClients = new OutdatedClients(
                 store, listeningClients, permissions, access, listenerInstances, others, registry.clock(), workers);
         rollbacks = new RecentRollbacks(store, registry.clock());

@@ -153,7 +153,17 @@ public sealed interface ConfigCommand {
      * @param revision of the rollout that must be running in that form; 0 if none may be
      * @param progress of the running rollout from now on
      */
-    record MigrateRollout(ConfigKey key, long revision, Rollout.Progress progress) implements ConfigCommand {}
+    record MigrateRollout(ConfigKey key, long revision, Rollout.Progress progress) implements ConfigCommand {
+
+        /** Puts a conversion before a user's command whose gray name would otherwise start or end a rollout. */
+        public static ConfigCommand before(ConfigKey key, ConfigCommand command) {
+            boolean looksLikeRollout = (command instanceof Publish publish && Steps.isRolloutName(publish.gray()))
+                    || (command instanceof Remove remove && Steps.isRolloutName(remove.gray()));
+            return looksLikeRollout
+                    ? new Batch(List.of(new MigrateRollout(key, 0, Rollout.Progress.NONE), command))
+                    : command;
+        }
+    }
 
     /**
      * Sets or clears the ownership without a new revision; ABORTED unless the running rollout, or none, is the one

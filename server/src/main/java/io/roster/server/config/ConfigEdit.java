@@ -312,7 +312,7 @@ final class ConfigEdit {
     private void migrate(ConfigCommand.MigrateRollout migrate) {
         ConfigKey key = migrate.key();
         ConfigEntry entry = present(key);
-        GrayVersion gray = ReleasedRollouts.running(entry);
+        GrayVersion gray = entry == null ? null : entry.unconvertedRollout();
         if (migrate.revision() != (gray == null ? 0 : gray.version().revision())) {
             throw migrate.revision() == 0 ? RegistryException.precondition(isRunning(key)) : hasChanged(key);
         }
@@ -329,7 +329,7 @@ final class ConfigEdit {
         List<GrayVersion> others =
                 entry.grays().stream().filter(each -> !each.equals(gray)).toList();
         replace(entry.withVersions(entry.current(), others, entry.history()), rollout.next(migrate.progress(), null));
-        // An older server would have ended it with its next check.
+        // In the old form, a new stable version did not end the rollout by itself.
         if (entry.currentRevision() > rollout.revision()) {
             supersede(key, RolloutText.SUPERSEDED.of(), entry.history().get(0).change());
         }

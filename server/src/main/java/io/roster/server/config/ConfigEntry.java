@@ -60,7 +60,7 @@ public record ConfigEntry(
         return last == null ? 0 : last.revision();
     }
 
-    /** The running rollout, or null. One in the released form is among the gray versions instead. */
+    /** The running rollout, or null. An {@linkplain #unconvertedRollout unconverted} one is among the gray versions. */
     public @Nullable Rollout runningRollout() {
         return rollout != null && rollout.isRunning() ? rollout : null;
     }
@@ -72,7 +72,12 @@ public record ConfigEntry(
 
     /** Whether a rollout is running in either form. */
     public boolean isRollingOut() {
-        return runningRollout() != null || ReleasedRollouts.running(this) != null;
+        return runningRollout() != null || unconvertedRollout() != null;
+    }
+
+    /** The gray version of a running rollout that waits for {@link ConfigCommand.MigrateRollout}, or null. */
+    public @Nullable GrayVersion unconvertedRollout() {
+        return ReleasedRollouts.running(this);
     }
 
     /** Whether each client gets the same version as from an earlier entry. */
@@ -94,8 +99,14 @@ public record ConfigEntry(
         Rollout running = runningRollout();
         return running == null
                 ? grays
-                : Stream.concat(grays.stream(), Stream.of(ReleasedRollouts.shown(running)))
-                        .toList();
+                : Stream.concat(grays.stream(), Stream.of(shown(running))).toList();
+    }
+
+    private static GrayVersion shown(Rollout running) {
+        // The priority puts other gray versions first.
+        GrayRule rule = new GrayRule(
+                GrayRule.Kind.PERCENT, Integer.toString(running.step().percent()), -1);
+        return new GrayVersion(running.version().gray(), rule, running.version());
     }
 
     /** The one of {@link #shownGrays} with this name, or null. */

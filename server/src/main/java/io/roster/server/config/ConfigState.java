@@ -170,9 +170,9 @@ public final class ConfigState {
             return lineage.withAncestors(rollingOut.namespace())
                     .contains(entry.key().namespace());
         }
-        GrayVersion released = ReleasedRollouts.running(entry);
+        GrayVersion unconverted = entry.unconvertedRollout();
         return present.source() != Source.GRAY
-                || (released != null && released.version().revision() == present.revision());
+                || (unconverted != null && unconverted.version().revision() == present.revision());
     }
 
     RunningRollouts rollouts() {

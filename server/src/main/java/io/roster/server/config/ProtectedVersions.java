@@ -40,8 +40,7 @@ final class ProtectedVersions {
                 break;
             }
             boolean isNeededGray = !version.gray().isEmpty()
-                    && (entry.isInForce(revision)
-                            || (revision >= firstRollout && ReleasedRollouts.isRolloutName(version.gray())));
+                    && (entry.isInForce(revision) || (revision >= firstRollout && Steps.isRolloutName(version.gray())));
             if (kept.isEmpty() || revision == stable || revision == restorable || isNeededGray) {
                 kept.add(version);
             }

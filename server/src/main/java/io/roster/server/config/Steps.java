@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps of a rollout, with growing shares.
  *
- * @param text as {@code 5%:10m,25%:10m}, in the form that servers of all versions read
+ * @param text as {@code 5%:10m,25%:10m}, in the form that is stored
  */
 public record Steps(String text, List<Step> all) {
 
     private static final String DEFAULT = "5%:10m,25%:10m,100%:10m";
+    private static final String GRAY_PREFIX = "rollout_";
     private static final int MAX_STEPS = 8;
     private static final Pattern STEP = Pattern.compile("([1-9][0-9]?|100)%?:(.{1,40})");
     private static final Pattern CANONICAL_TIME = Pattern.compile("[0-9]{1,6}[a-z]{1,2}");
@@ -76,6 +77,18 @@ public record Steps(String text, List<Step> all) {
 
     /** The name that clients and the history show for the version of the rollout. */
     public String gray() {
-        return ReleasedRollouts.grayName(this);
+        return GRAY_PREFIX + text.replace("%", "").replace(',', '_');
+    }
+
+    /** The steps in a name from {@link #gray}; null for any other name. */
+    public static @Nullable Steps ofGray(String gray) {
+        return gray.startsWith(GRAY_PREFIX)
+                ? ofCanonical(gray.substring(GRAY_PREFIX.length()).replace('_', ','))
+                : null;
+    }
+
+    /** Whether a gray name looks like that of a rollout's version. */
+    public static boolean isRolloutName(String gray) {
+        return ofGray(gray) != null;
     }
 }

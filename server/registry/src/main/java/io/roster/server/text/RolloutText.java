@@ -10,8 +10,8 @@ public enum RolloutText implements Template {
     NEEDS_LARGER_STEP("{0}. Use a larger first step, or let each client report its own address"),
     RUN_BY_OLDER_SERVER("an older release started this rollout. It has reached {0} % of the addresses, and"
             + " continues when all servers respond"),
-    ONLY_STOP_OR_FINISH("an older release started the rollout of {0}, so it can only be aborted or promoted"
-            + " until all servers are upgraded and running"),
+    ONLY_STOP_OR_FINISH("the rollout of {0} was not changed, because an older release started it. It is converted"
+            + " when all servers respond; try again then"),
     AT_STEP("at {0} %, {1}"),
     /** Only in the history that releases up to 0.6 have written. */
     ROLLED_BACK("rolled back at {0} %: clients failed"),

@@ -11,7 +11,6 @@ import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.NewNames;
-import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.loop.ServerClock;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
@@ -73,7 +72,7 @@ public final class ConfigPublisher {
 
     /** The same for a request with a key; see {@link ConfigStore#execute(ConfigCommand, long)}. */
     public CompletableFuture<Long> execute(Permit permit, ConfigCommand command, long requestKey) {
-        ConfigCommand plain = ReleasedRollouts.plain(permit.key, withAttributes(command));
+        ConfigCommand plain = ConfigCommand.MigrateRollout.before(permit.key, withAttributes(command));
         return executeAudited(permit.caller, permit.action, permit.key.toString(), plain, requestKey)
                 .thenApply(revision -> {
                     changes.increment();

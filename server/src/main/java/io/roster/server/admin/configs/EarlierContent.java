@@ -5,8 +5,8 @@ package io.roster.server.admin.configs;
 import io.roster.proto.v1.ConfigWrite;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Rollout;
+import io.roster.server.config.Steps;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ record EarlierContent(ConfigEntry entry, List<ConfigVersion> history, ConfigVers
             return end == Rollout.Outcome.Kind.ROLLED_BACK || end == Rollout.Outcome.Kind.ABORTED;
         }
         // Only the history remains of an earlier rollout. A promoted or superseded one ends with a stable version.
-        return ReleasedRollouts.isRolloutName(version.gray())
+        return Steps.isRolloutName(version.gray())
                 && successor()
                         .filter(end -> stable().noneMatch(each ->
                                 each.change().atMs() == end.change().atMs()))

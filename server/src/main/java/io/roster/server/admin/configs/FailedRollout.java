@@ -5,9 +5,9 @@ package io.roster.server.admin.configs;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
-import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Outcome;
+import io.roster.server.config.Steps;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,7 @@ record FailedRollout(long revision, Outcome.@Nullable Kind outcome) {
         // A promotion would have published the configuration.
         return entry.history().stream()
                 .filter(each -> each.revision() > published && each.revision() < last.revision())
-                .filter(each -> ReleasedRollouts.isRolloutName(each.gray()) && has(each, content))
+                .filter(each -> Steps.isRolloutName(each.gray()) && has(each, content))
                 .findFirst()
                 .map(each -> new FailedRollout(each.revision(), null))
                 .orElse(null);

@@ -18,7 +18,7 @@ import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
-import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.Steps;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ServiceHistory;
@@ -215,7 +215,7 @@ public final class Timeline {
     /** Of earlier rollouts, only the history remains. A user could type the same message, but has an address. */
     private static boolean isAutomaticRollback(ConfigVersion version) {
         return version.isRemoval()
-                && ReleasedRollouts.isRolloutName(version.gray())
+                && Steps.isRolloutName(version.gray())
                 && version.change().address().isEmpty()
                 && version.change().message().startsWith("rolled back");
     }

@@ -15,7 +15,6 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListenerIdentity;
-import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Outcome;
 import io.roster.server.config.Rollout.Progress;
@@ -241,7 +240,7 @@ public final class RolloutChecks implements AutoCloseable {
                         elapsedMs,
                         circumstances(entry)));
         remember(key, verdict, verdict.reason(), seen);
-        if (ReleasedRollouts.running(entry) != null) {
+        if (entry.unconvertedRollout() != null) {
             // The verdict has chosen the clients that have the content.
             if (seen.silent().isEmpty() && seen.unsettled().isEmpty()) {
                 store.execute(new ConfigCommand.MigrateRollout(key, rollout.revision(), verdict.progress()))

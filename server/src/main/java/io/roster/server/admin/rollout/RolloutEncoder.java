@@ -35,7 +35,7 @@ record RolloutEncoder(RolloutStatus status, Predicate<String> isVisible) {
                 .setFailIf(status.rollout().criteria().failIf())
                 .setDeadlineMs(status.rollout().criteria().deadlineMs())
                 .setRequireStart(status.rollout().criteria().requiresStart())
-                .setRevision(status.isReleasedForm() ? 0 : status.rollout().revision());
+                .setRevision(status.rollout().revision());
         Sentences.set(reason(), message::setReason, message::setCodedReason);
         message.getKeyBuilder()
                 .setNamespace(status.key().namespace())

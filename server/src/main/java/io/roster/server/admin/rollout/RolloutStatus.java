@@ -3,7 +3,6 @@
 package io.roster.server.admin.rollout;
 
 import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Rollout;
 import io.roster.server.text.Sentence;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.List;
  * @param applied how many of these have reported that they use it
  * @param needsRestart how many of these have reported that they need a restart for it
  * @param healthyMs how much of the step has passed
- * @param isReleasedForm whether it runs in the form of {@link ReleasedRollouts}
  */
 public record RolloutStatus(
         ConfigKey key,
@@ -29,5 +27,4 @@ public record RolloutStatus(
         int delivered,
         int applied,
         int needsRestart,
-        long healthyMs,
-        boolean isReleasedForm) {}
+        long healthyMs) {}

@@ -31,10 +31,6 @@ record RolloutTexts(Rollout rollout) {
         return listening == 0 ? RolloutText.NONE_LISTENS.of() : RolloutText.NONE_FITS.of(listening, step.percent());
     }
 
-    static Sentence releasedForm(int percent) {
-        return RolloutText.RUN_BY_OLDER_SERVER.of(percent);
-    }
-
     /** The outcome, or the operator's pause and what else the rollout waits for. */
     Sentence status(Sentence waiting) {
         Outcome outcome = rollout.outcome();

@@ -6,7 +6,6 @@ import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import io.roster.server.admin.configs.ConfigPermissions.Permit;
 import io.roster.server.admin.configs.ConfigPublisher;
-import io.roster.server.admin.configs.ContentReads;
 import io.roster.server.admin.configs.SecretChecks;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
@@ -15,7 +14,6 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.GrayVersion;
-import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Exclusion;
 import io.roster.server.config.Rollout.Outcome;
@@ -26,10 +24,9 @@ import io.roster.server.security.principal.Caller;
 import io.roster.server.text.RolloutText;
 import io.roster.server.text.Sentence;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -44,7 +41,6 @@ public final class Rollouts {
     private static final int ATTEMPTS = 10;
 
     private final ConfigStore store;
-    private final ContentReads contentReads;
     private final SecretChecks secretChecks;
     private final ConfigPublisher publisher;
     private final Observer observer;
@@ -54,14 +50,12 @@ public final class Rollouts {
 
     public Rollouts(
             ConfigStore store,
-            ContentReads contentReads,
             SecretChecks secretChecks,
             ConfigPublisher publisher,
             Observer observer,
             Prometheus prometheus,
             RolloutChecks checks) {
         this.store = store;
-        this.contentReads = contentReads;
         this.secretChecks = secretChecks;
         this.publisher = publisher;
         this.observer = observer;
@@ -153,13 +147,9 @@ public final class Rollouts {
     /** Publishes the content for all clients, without the remaining steps. */
     public RolloutStatus promote(Caller caller, ConfigKey key) {
         ConfigChange by = publisher.change(caller, RolloutText.FINISHED_BY_OPERATOR.english());
-        RolloutStatus ended = change(key, entry -> {
-            secretChecks.checkReadable(
-                    key, Objects.requireNonNull(entry.lastRollout()).version());
-            GrayVersion released = ReleasedRollouts.running(entry);
-            return released == null
-                    ? end(entry, Outcome.Kind.PROMOTED, by)
-                    : ReleasedRollouts.promote(entry, released, contentReads.read(released.version()), by);
+        RolloutStatus ended = change(key, (entry, rollout) -> {
+            secretChecks.checkReadable(key, rollout.version());
+            return end(entry, rollout, Outcome.Kind.PROMOTED, by);
         });
         endedByOperators.add(Outcome.Kind.PROMOTED);
         return ended;
@@ -168,12 +158,7 @@ public final class Rollouts {
     /** Returns all clients to the stable version. */
     public RolloutStatus abort(Caller caller, ConfigKey key) {
         ConfigChange by = publisher.change(caller, RolloutText.STOPPED_BY_OPERATOR.english());
-        RolloutStatus ended = change(key, entry -> {
-            GrayVersion released = ReleasedRollouts.running(entry);
-            return released == null
-                    ? end(entry, Outcome.Kind.ABORTED, by)
-                    : ReleasedRollouts.abort(entry, released, by);
-        });
+        RolloutStatus ended = change(key, (entry, rollout) -> end(entry, rollout, Outcome.Kind.ABORTED, by));
         endedByOperators.add(Outcome.Kind.ABORTED);
         return ended;
     }
@@ -202,12 +187,12 @@ public final class Rollouts {
 
     private RolloutStatus statusOf(ConfigEntry entry, Rollout rollout) {
         RolloutChecks.Check check = rollout.isRunning() ? checks.last(entry.key(), rollout) : null;
-        GrayVersion released = ReleasedRollouts.running(entry);
-        Sentence reason = released != null
-                ? RolloutTexts.releasedForm(ReleasedRollouts.percent(released))
+        GrayVersion unconverted = entry.unconvertedRollout();
+        Sentence reason = unconverted != null
+                ? RolloutText.RUN_BY_OLDER_SERVER.of(unconverted.rule().expression())
                 : new RolloutTexts(rollout).status(check == null ? Sentence.EMPTY : check.reason());
         if (check == null) {
-            return new RolloutStatus(entry.key(), rollout, reason, List.of(), 0, 0, 0, 0, 0, released != null);
+            return new RolloutStatus(entry.key(), rollout, reason, List.of(), 0, 0, 0, 0, 0);
         }
         boolean isSameStep =
                 check.verdict().progress().step() == rollout.progress().step();
@@ -220,22 +205,17 @@ public final class Rollouts {
                 check.count(any -> true),
                 check.count(Delivery.State.APPLIED::equals),
                 check.count(Delivery.State.NEEDS_RESTART::equals),
-                isSameStep ? check.verdict().healthyMs() : 0,
-                released != null);
+                isSameStep ? check.verdict().healthyMs() : 0);
     }
 
     private RolloutStatus update(ConfigKey key, UnaryOperator<Progress> update) {
-        return change(key, entry -> {
-            Rollout rollout = entry.runningRollout();
-            if (rollout == null) {
-                throw RegistryException.precondition(RolloutText.ONLY_STOP_OR_FINISH.of(key));
-            }
-            return new ConfigCommand.UpdateRollout(key, rollout, update.apply(rollout.progress()), null);
-        });
+        return change(
+                key,
+                (entry, rollout) ->
+                        new ConfigCommand.UpdateRollout(key, rollout, update.apply(rollout.progress()), null));
     }
 
-    private ConfigCommand end(ConfigEntry entry, Outcome.Kind kind, ConfigChange by) {
-        Rollout rollout = Objects.requireNonNull(entry.runningRollout());
+    private ConfigCommand end(ConfigEntry entry, Rollout rollout, Outcome.Kind kind, ConfigChange by) {
         List<OverriddenProperty> overridden =
                 kind == Outcome.Kind.PROMOTED ? statusOf(entry, rollout).overridden() : List.of();
         return new ConfigCommand.UpdateRollout(
@@ -245,14 +225,18 @@ public final class Rollouts {
                 new RolloutTexts(rollout).byOperator(kind, by, overridden));
     }
 
-    private RolloutStatus change(ConfigKey key, Function<ConfigEntry, ConfigCommand> command) {
+    private RolloutStatus change(ConfigKey key, BiFunction<ConfigEntry, Rollout, ConfigCommand> command) {
         for (int attempt = 1; ; attempt++) {
             ConfigEntry entry = store.configs().find(key);
             if (entry == null || !entry.isRollingOut()) {
                 throw RegistryException.notFound(RolloutText.NO_ROLLOUT_RUNS.of(key));
             }
+            Rollout rollout = entry.runningRollout();
+            if (rollout == null) {
+                throw RegistryException.precondition(RolloutText.ONLY_STOP_OR_FINISH.of(key));
+            }
             try {
-                store.execute(command.apply(entry)).join();
+                store.execute(command.apply(entry, rollout)).join();
                 return status(key);
             } catch (CompletionException failure) {
                 if (attempt == ATTEMPTS || !has(failure, RegistryException.Code.ABORTED)) {

@@ -13,7 +13,7 @@ import io.roster.proto.v1.SourceNamespace;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigKey;
-import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.Steps;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -458,7 +458,7 @@ public final class SourceChecker {
             Sentence subject = CommonText.CONFIGURATION.of(key);
             try {
                 configs.read(key).forEach((gray, there) -> {
-                    if (ReleasedRollouts.isRolloutName(gray)) {
+                    if (Steps.isRolloutName(gray)) {
                         add(Kind.KIND_DIFFERENCE, subject, MigrationText.ROLLOUT_NOT_COPIED.of(gray));
                         return;
                     }

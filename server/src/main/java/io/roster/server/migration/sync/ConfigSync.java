@@ -18,7 +18,7 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
 import io.roster.server.config.GrayVersion;
-import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.Steps;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.state.Registry;
 import io.roster.server.migration.journal.ChangeJournal;
@@ -126,12 +126,12 @@ public final class ConfigSync extends SyncItem {
         known = Set.copyOf(present);
         // Deleting a configuration there would also delete the gray versions that this side has lost or never had.
         boolean hasUnknownVersion = !Sets.union(ours.keySet(), view.changes().keySet())
-                .containsAll(Sets.filter(theirs.keySet(), gray -> !ReleasedRollouts.isRolloutName(gray)));
+                .containsAll(Sets.filter(theirs.keySet(), gray -> !Steps.isRolloutName(gray)));
         List<Sentence> differences = new ArrayList<>();
         for (String gray : all) {
             Version here = ours.get(gray);
             Version there = theirs.get(gray);
-            if (ReleasedRollouts.isRolloutName(gray)) {
+            if (Steps.isRolloutName(gray)) {
                 // A copy would reach clients that no rollout has chosen or watches.
                 if (here != null || there != null) {
                     differences.add(MigrationText.ROLLOUT_NOT_COPIED.of(gray));
@@ -195,8 +195,7 @@ public final class ConfigSync extends SyncItem {
     /** A deletion through the Nacos API keeps the gray versions, but its copy takes them along in a Roster source. */
     private void keepGrays(SourceWriter writer, ConfigReader configs, Map<String, Version> grays) throws IOException {
         for (Map.Entry<String, Version> each : grays.entrySet()) {
-            if (!ReleasedRollouts.isRolloutName(each.getKey())
-                    && !configs.read(key).containsKey(each.getKey())) {
+            if (!Steps.isRolloutName(each.getKey()) && !configs.read(key).containsKey(each.getKey())) {
                 writer.write(key, each.getKey(), each.getValue(), null);
             }
         }

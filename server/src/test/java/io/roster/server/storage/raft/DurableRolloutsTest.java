@@ -28,7 +28,6 @@ import io.roster.server.config.Ownership;
 import io.roster.server.config.Participant;
 import io.roster.server.config.Place;
 import io.roster.server.config.Place.Presence;
-import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.config.Rollout;
 import io.roster.server.config.Rollout.Exclusion;
@@ -208,9 +207,9 @@ class DurableRolloutsTest {
 
     @Test
     void grayNamesAndMessagesNeitherStartNorEndOne() throws IOException {
-        apply(ReleasedRollouts.plain(DB, publish(STEPS.gray(), "forged")));
+        apply(ConfigCommand.MigrateRollout.before(DB, publish(STEPS.gray(), "forged")));
         assertThat(state.configs().rollingOut()).isEmpty();
-        apply(ReleasedRollouts.plain(DB, remove(STEPS.gray(), "finished")));
+        apply(ConfigCommand.MigrateRollout.before(DB, remove(STEPS.gray(), "finished")));
         assertThat(entry(DB).lastRollout()).isNull();
 
         apply(start(DB));
@@ -310,16 +309,17 @@ class DurableRolloutsTest {
 
     @Test
     void aRolloutInTheReleasedFormEndsWithItsOutcome() throws IOException {
-        GrayVersion first = startReleased();
-        applyInTheReleasedForm(ReleasedRollouts.abort(entry(DB), first, change("")));
+        startReleased();
+        applyInTheReleasedForm(remove(STEPS.gray(), "stopped by an operator"));
         assertThat(outcome()).isEqualTo(Outcome.Kind.ABORTED);
 
         startReleased();
         applyInTheReleasedForm(remove(STEPS.gray(), "finished, says a writer"));
         assertThat(outcome()).isEqualTo(Outcome.Kind.ABORTED);
 
-        GrayVersion third = startReleased();
-        applyInTheReleasedForm(ReleasedRollouts.promote(entry(DB), third, "canary".getBytes(UTF_8), change("")));
+        startReleased();
+        applyInTheReleasedForm(new ConfigCommand.Batch(
+                List.of(publish("", "canary"), remove(STEPS.gray(), "finished by an operator"))));
         assertThat(outcome()).isEqualTo(Outcome.Kind.PROMOTED);
         assertThat(read(DB, OTHER)).isEqualTo("OWN canary");
         assertThat(format(start(DB))).isEqualTo(3);
@@ -329,7 +329,7 @@ class DurableRolloutsTest {
     void aRunningRolloutIsMigratedOnceAndKeepsItsStepAndRevision() throws IOException {
         apply(publish(STEPS.gray(), "canary"));
         Rollout released = rollout(DB);
-        assertThatThrownBy(() -> apply(ReleasedRollouts.plain(DB, remove(STEPS.gray(), ""))))
+        assertThatThrownBy(() -> apply(ConfigCommand.MigrateRollout.before(DB, remove(STEPS.gray(), ""))))
                 .hasMessageContaining("is running");
         ConfigCommand migrate = new ConfigCommand.MigrateRollout(
                 DB, released.revision(), released.progress().withPlaces(List.of(place(DB, CHOSEN, Presence.PRESENT))));
@@ -419,7 +419,7 @@ class DurableRolloutsTest {
                 state.configs().stableAttributes(DB).asPatch(),
                 ConfigCommand.Condition.NONE,
                 change("")));
-        return requireNonNull(ReleasedRollouts.running(entry(DB)));
+        return requireNonNull(entry(DB).unconvertedRollout());
     }
 
     private ConfigCommand.StartRollout start(ConfigKey key) {
