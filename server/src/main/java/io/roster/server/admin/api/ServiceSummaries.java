@@ -6,7 +6,7 @@ import io.roster.proto.v1.ClusterSummary;
 import io.roster.proto.v1.ServiceDeclaration;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.server.core.model.Instance;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
@@ -23,7 +23,7 @@ public final class ServiceSummaries {
     public static ServiceSummary of(Registry registry, ServiceName service) {
         ServiceSettings settings = registry.settings(service);
         ServiceSummary.Builder summary = numbers(registry.snapshot(service)).setSettingsRevision(settings.revision());
-        Map<String, String> declared = ReleasedForm.settings(settings).declared();
+        Map<String, String> declared = MetadataView.settings(settings).declared();
         if (declared != null) {
             summary.setDeclaration(
                     ServiceDeclaration.newBuilder().putAllMetadata(declared).putAllSelector(settings.selector()));

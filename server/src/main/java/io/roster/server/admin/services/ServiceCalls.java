@@ -27,7 +27,7 @@ import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
@@ -153,7 +153,7 @@ public final class ServiceCalls {
             return new DurableDrains.Entry(
                     service,
                     key,
-                    ReleasedForm.withoutDrains(meant.map(ClaimView::override).orElse(stored)),
+                    MetadataView.withoutDrains(meant.map(ClaimView::override).orElse(stored)),
                     meant.map(ClaimView::drains)
                             .orElseGet(() -> drains.entry(service, key).drains()));
         });
@@ -182,10 +182,10 @@ public final class ServiceCalls {
                         ? (Double) decoder.limits().threshold(request.getProtectionThreshold())
                         : null,
                 request.hasHealthCheck() ? (Boolean) request.getHealthCheck() : null,
-                request.hasDeclaration() ? ReleasedForm.withoutRules(metadata("metadata", declared)) : null,
+                request.hasDeclaration() ? MetadataView.withoutRules(metadata("metadata", declared)) : null,
                 metadata("selector", declaration.getSelectorMap()),
                 // Clients turn a rule off by leaving its key out.
-                request.hasDeclaration() ? ReleasedForm.allRulesIn(declared) : Map.of(),
+                request.hasDeclaration() ? MetadataView.allRulesIn(declared) : Map.of(),
                 request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null);
     }
 

@@ -76,7 +76,7 @@ public record SubjectData(
                 new SubjectData(
                         null, state.namespace(subject.getNamespace()), ServiceSettings.DEFAULT, Map.of(), Map.of());
             case KIND_SERVICE -> {
-                DurableData.ReleasedService service = state.service(ChangeSubjects.service(subject));
+                DurableData.ShownService service = state.service(ChangeSubjects.service(subject));
                 yield new SubjectData(null, null, service.settings(), service.instances(), service.overrides());
             }
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("a subject of an unknown kind");

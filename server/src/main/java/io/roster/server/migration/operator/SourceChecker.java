@@ -17,9 +17,9 @@ import io.roster.server.config.Steps;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.state.Registry;
@@ -365,7 +365,7 @@ public final class SourceChecker {
 
         private void checkSettings(ServiceName service, ServiceSettings there) {
             Sentence subject = CommonText.SERVICE.of(service);
-            ServiceSettings here = ReleasedForm.settings(registry.settings(service));
+            ServiceSettings here = MetadataView.settings(registry.settings(service));
             check(
                     MigrationText.PART_OF.of(subject, MigrationText.PART_SETTINGS),
                     () -> ServiceSync.command(registry.limits(), service, here, there));

@@ -40,9 +40,9 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Listing;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.Zones;
@@ -310,7 +310,7 @@ public final class RosterSource implements SourceReader, SourceWriter, ClientRea
             // The last rule was turned off, which leaves no declaration here.
             Details there = details(service);
             if (there != null
-                    && !ReleasedForm.rulesIn(there.settings().declared()).isEmpty()) {
+                    && !MetadataView.rulesIn(there.settings().declared()).isEmpty()) {
                 request.setDeclaration(ServiceDeclaration.getDefaultInstance());
             }
         }

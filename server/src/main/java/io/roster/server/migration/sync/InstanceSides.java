@@ -5,9 +5,9 @@ package io.roster.server.migration.sync;
 import com.google.common.collect.Maps;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.OverrideFields;
-import io.roster.server.core.model.ReleasedForm;
 import java.util.Map;
 
 /**
@@ -32,7 +32,7 @@ record InstanceSides(
 
     /** The fields of an instance without the marks of replicas and drains. */
     static Map<String, String> fields(Instance instance) {
-        return OverrideFields.of(ReleasedForm.withoutMarks(new InstanceOverride(
+        return OverrideFields.of(MetadataView.withoutMarks(new InstanceOverride(
                 instance.isEnabled(),
                 instance.weight(),
                 Maps.filterKeys(instance.metadata(), key -> !MigrationMarks.ADDED.contains(key)))));

@@ -11,7 +11,7 @@ import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.state.Registry;
@@ -254,9 +254,9 @@ public final class ServiceSync extends SyncItem {
                 service,
                 limits.threshold(there.protectionThreshold()),
                 null,
-                isDeclared ? ReleasedForm.withoutRules(metadata) : null,
+                isDeclared ? MetadataView.withoutRules(metadata) : null,
                 limits.metadata(there.selector()),
-                isDeclared ? ReleasedForm.allRulesIn(metadata) : Map.of(),
+                isDeclared ? MetadataView.allRulesIn(metadata) : Map.of(),
                 here.revision());
     }
 

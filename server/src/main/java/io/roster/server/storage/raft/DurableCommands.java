@@ -23,7 +23,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MemoryLimits;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.TrafficPolicy;
@@ -139,7 +139,7 @@ public final class DurableCommands {
         return (CompletableFuture<Outcome<T>>) result;
     }
 
-    /** Completes when the overrides of some instances hold no drains in the {@link ReleasedForm} any more. */
+    /** Completes when the overrides of some instances hold no drains in the {@link MetadataView} any more. */
     private CompletableFuture<?> convert(ServiceName service, List<InstanceKey> keys) {
         if (!hasMarks(service, keys)) {
             return CompletableFuture.completedFuture(null);
@@ -152,10 +152,10 @@ public final class DurableCommands {
         return keys.stream().anyMatch(key -> !data.marks(key).isEmpty());
     }
 
-    /** Removes the drain marks of the {@link ReleasedForm} from a requested override. */
+    /** Removes the drain marks of the {@link MetadataView} from a requested override. */
     private static SetOverride withoutMarks(SetOverride command) {
         return new SetOverride(
-                command.service(), command.key(), ReleasedForm.withoutMarks(command.patch()), command.condition());
+                command.service(), command.key(), MetadataView.withoutMarks(command.patch()), command.condition());
     }
 
     private void checkRoom(DurableCommand<?> command) {
@@ -194,7 +194,7 @@ public final class DurableCommands {
             throw RegistryException.precondition(ErrorText.EXISTS_ALREADY.of(CommonText.SERVICE.of(command.service())));
         }
         // Rules that are still stored in the metadata would be replaced with it.
-        Map<TrafficPolicy.Rule, String> rules = ReleasedForm.rulesIn(
+        Map<TrafficPolicy.Rule, String> rules = MetadataView.rulesIn(
                 store.services().about(command.service(), List.of()).settings.declared());
         rules.putAll(command.rules());
         return store.submit(

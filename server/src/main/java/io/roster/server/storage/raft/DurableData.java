@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 public interface DurableData {
 
     /**
-     * A service in the released form, in which drains are overrides. Immutable.
+     * A service in the metadata view, in which drains are overrides. Immutable.
      *
      * @param instances the persistent ones, as they were registered
      */
-    record ReleasedService(
+    record ShownService(
             ServiceSettings settings,
             Map<InstanceKey, Instance> instances,
             Map<InstanceKey, InstanceOverride> overrides) {}
@@ -39,5 +39,5 @@ public interface DurableData {
 
     Set<ServiceName> serviceNames();
 
-    ReleasedService service(ServiceName name);
+    ShownService service(ServiceName name);
 }

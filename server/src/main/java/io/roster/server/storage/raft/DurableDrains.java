@@ -7,7 +7,7 @@ import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.RegistryException;
@@ -36,7 +36,7 @@ public final class DurableDrains {
 
         /** The override as the APIs show it: with the effect of the drains. */
         public InstanceOverride shown() {
-            return ReleasedForm.override(override, drains);
+            return MetadataView.override(override, drains);
         }
     }
 

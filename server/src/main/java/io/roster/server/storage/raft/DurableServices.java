@@ -16,7 +16,7 @@ import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.SlowStart;
@@ -127,7 +127,7 @@ final class DurableServices {
     /** The persistent instances that take calls, each with the period of its slow start. */
     private Map<InstanceKey, Long> periodsInTraffic(ServiceName name) {
         ServiceData data = data(name);
-        ServiceSettings settings = ReleasedForm.typed(data.settings);
+        ServiceSettings settings = MetadataView.typed(data.settings);
         Map<InstanceKey, Long> periods = new HashMap<>();
         data.instances.forEach((key, instance) -> {
             if (InstanceFacts.effective(
@@ -318,18 +318,18 @@ final class DurableServices {
         return data(service).about(keys);
     }
 
-    synchronized DurableData.ReleasedService released(ServiceName service) {
+    synchronized DurableData.ShownService shown(ServiceName service) {
         ServiceData data = data(service);
         Map<InstanceKey, InstanceOverride> overrides = new HashMap<>();
         for (InstanceKey key : Sets.union(data.overriddenKeys(), held.isEmpty() ? Set.of() : data.instances.keySet())) {
             InstanceOverride own = data.ownOverride(key);
             List<Drain> drains = allDrains(service, data, key, zones, drain -> true);
             if (own != null || !drains.isEmpty()) {
-                overrides.put(key, ReleasedForm.override(own, drains));
+                overrides.put(key, MetadataView.override(own, drains));
             }
         }
-        return new DurableData.ReleasedService(
-                ReleasedForm.settings(data.settings), Map.copyOf(data.instances), Map.copyOf(overrides));
+        return new DurableData.ShownService(
+                MetadataView.settings(data.settings), Map.copyOf(data.instances), Map.copyOf(overrides));
     }
 
     /** The drains of an instance and, if it is persistent, the held ones that match it. */

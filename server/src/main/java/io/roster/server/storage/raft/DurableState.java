@@ -255,8 +255,8 @@ final class DurableState implements DurableData {
     }
 
     @Override
-    public ReleasedService service(ServiceName name) {
-        return services.released(name);
+    public ShownService service(ServiceName name) {
+        return services.shown(name);
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableChange;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.report.RegistryStats;
 import io.roster.server.core.state.AddressClients;
@@ -96,7 +96,7 @@ record RegistryUpdater(Registry registry, ClientManager clients) {
                 .map(key -> new ClaimKey(AddressClients.persistentId(service, key), key))
                 .toList();
         return new DurableChange(
-                change.settings == null ? null : ReleasedForm.typed(change.settings),
+                change.settings == null ? null : MetadataView.typed(change.settings),
                 List.copyOf(change.registered.values()),
                 key -> clients.persistent(AddressClients.persistentId(service, key), registry.nowMs()),
                 deregistered,

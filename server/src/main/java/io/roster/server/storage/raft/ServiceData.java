@@ -10,8 +10,8 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.OverrideOrigins;
-import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.TrafficRules;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable data of one service. Its settings and overrides may still have rules and drains in the {@link
- * ReleasedForm}. Guarded by its {@link DurableServices}.
+ * MetadataView}. Guarded by its {@link DurableServices}.
  */
 final class ServiceData {
 
@@ -63,7 +63,7 @@ final class ServiceData {
     }
 
     boolean hasSlowStart() {
-        return ownSlowStarts > 0 || ReleasedForm.typed(settings).policy().slowStartMs() > 0;
+        return ownSlowStarts > 0 || MetadataView.typed(settings).policy().slowStartMs() > 0;
     }
 
     boolean isEmpty() {
@@ -107,7 +107,7 @@ final class ServiceData {
         digest += digest(key, next) - digest(key, former == null ? KeptDrains.NONE : former);
     }
 
-    /** Replaces all drains of an instance, including those stored in its override in the {@link ReleasedForm}. */
+    /** Replaces all drains of an instance, including those stored in its override in the {@link MetadataView}. */
     void replaceDrains(InstanceKey key, KeptDrains next) {
         KeptOverride kept = overrides.get(key);
         InstanceOverride own = ownOverride(key);
@@ -123,7 +123,7 @@ final class ServiceData {
     @Nullable
     InstanceOverride ownOverride(InstanceKey key) {
         KeptOverride kept = overrides.get(key);
-        return kept == null ? null : ReleasedForm.withoutDrains(kept.values());
+        return kept == null ? null : MetadataView.withoutDrains(kept.values());
     }
 
     OverrideOrigins origins(InstanceKey key) {
@@ -131,10 +131,10 @@ final class ServiceData {
         return kept == null ? OverrideOrigins.OPERATOR : kept.origins();
     }
 
-    /** The drains that are stored in an instance's override, in the {@link ReleasedForm}. */
+    /** The drains that are stored in an instance's override, in the {@link MetadataView}. */
     List<Drain> marks(InstanceKey key) {
         KeptOverride kept = overrides.get(key);
-        return kept == null ? List.of() : ReleasedForm.drainsIn(kept.values());
+        return kept == null ? List.of() : MetadataView.drainsIn(kept.values());
     }
 
     /** The drains of an instance, in whichever form they are stored. */

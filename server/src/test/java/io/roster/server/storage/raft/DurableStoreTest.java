@@ -23,8 +23,8 @@ import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.Namespace;
-import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.core.report.OverrideView;
@@ -306,7 +306,7 @@ class DurableStoreTest {
 
     @Test
     void drainsAndRulesInTheReleasedFormAreKeptUntilTheirNextChange() throws Exception {
-        InstanceOverride marked = ReleasedForm.override(
+        InstanceOverride marked = MetadataView.override(
                 new InstanceOverride(null, null, Map.of("note", "x")),
                 List.of(drain("a", false, null).drain()));
         log.apply(CommandBytes.entry(CommandMapper.stored(

@@ -34,7 +34,7 @@ public record DrainCommand(
         END,
         /** Ends the drains of an instance that are not held. It expects the revision of that instance's drains. */
         EXPIRE,
-        /** Only separates drains in the released form from the overrides of the instances. */
+        /** Only separates drains in the metadata view from the overrides of the instances. */
         CONVERT
     }
 

@@ -9,9 +9,9 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.OverrideFields;
 import io.roster.server.core.model.OverrideOrigins;
-import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.model.TrafficPolicy;
@@ -115,7 +115,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
             InstanceOverride override = former == null ? patch : former.patchedWith(patch);
             target.setOverrides(Map.of(key, override), condition);
             target.setOrigins(key, target.origins(key).without(patch::replaces));
-            target.endDrains(key, drain -> ReleasedForm.ends(patch, drain));
+            target.endDrains(key, drain -> MetadataView.ends(patch, drain));
             return override;
         }
     }
@@ -236,7 +236,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     }
 
     /**
-     * Replaces the overrides and drains of instances by overrides in the {@link ReleasedForm}.
+     * Replaces the overrides and drains of instances by overrides in the {@link MetadataView}.
      *
      * @param overrides the new overrides
      * @param removed the instances whose overrides end; those without one are ignored
@@ -309,7 +309,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
                     && Map.of().equals(declared)
                     && selector.isEmpty()
                     && !(settings.policy().isEmpty()
-                            && ReleasedForm.typed(target.settings()).policy().isEmpty());
+                            && MetadataView.typed(target.settings()).policy().isEmpty());
             return target.configure(
                     declared == null || hasOnlyRules ? settings : settings.declaredWith(declared, selector));
         }
@@ -417,7 +417,7 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
 
     /** A command without rules leaves the stored form as it is, as in the logs of all releases. */
     private static ServiceSettings withRules(ServiceSettings stored, Map<TrafficPolicy.Rule, String> rules) {
-        ServiceSettings settings = rules.isEmpty() ? stored : ReleasedForm.typed(stored);
+        ServiceSettings settings = rules.isEmpty() ? stored : MetadataView.typed(stored);
         return settings.withPolicy(settings.policy().with(rules));
     }
 }

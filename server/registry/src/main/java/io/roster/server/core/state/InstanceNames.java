@@ -13,7 +13,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -170,7 +170,7 @@ public final class InstanceNames {
     }
 
     private static boolean hasDrainMark(InstanceOverride patch) {
-        return !ReleasedForm.drainsIn(patch).isEmpty();
+        return !MetadataView.drainsIn(patch).isEmpty();
     }
 
     private static SetOverride checked(SetOverride set, ServiceFacts facts) {

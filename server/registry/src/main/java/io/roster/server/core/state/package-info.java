@@ -8,8 +8,8 @@
  * time in the Raft log decides. {@code TrafficModelTest} compares all users of the function with a naive oracle.
  *
  * <p>{@code Drain} and {@code TrafficPolicy} are durable. A {@code DrainCommand} names the revision of the drains that
- * it was checked against, so the second of two concurrent drains is checked again. Released versions stored drains in
- * overrides and rules in metadata; {@code ReleasedForm} translates for their data, their members and the APIs.
+ * it was checked against, so the second of two concurrent drains is checked again. The APIs also show drains in overrides
+ * and rules in metadata; {@code MetadataView} translates.
  *
  * <p>{@code Host} compares addresses as values. An {@code InstanceKey} keeps the registered spelling, and the Raft log
  * compares strings, so that members of all releases reach the same state. {@code InstanceNames} and {@code Selection}

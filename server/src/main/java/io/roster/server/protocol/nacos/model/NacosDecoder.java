@@ -7,7 +7,7 @@ import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
@@ -114,7 +114,7 @@ public record NacosDecoder(Limits limits) {
     public Map<String, String> serviceMetadata(String text) {
         Map<String, String> all = AddressRules.canonical(entries(text));
         Map<String, String> checked = new HashMap<>(all);
-        Maps.filterValues(ReleasedForm.rulesIn(all), String::isEmpty)
+        Maps.filterValues(MetadataView.rulesIn(all), String::isEmpty)
                 .keySet()
                 .forEach(off -> checked.remove(off.key()));
         var unused = metadata(checked);

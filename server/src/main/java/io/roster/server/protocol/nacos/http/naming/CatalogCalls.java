@@ -7,7 +7,7 @@ import static io.roster.server.protocol.nacos.http.call.NacosCalls.object;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.roster.server.core.model.ListConsumer;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -205,7 +205,7 @@ final class CatalogCalls {
         Map<String, FullCluster> map = new TreeMap<>();
         clusters.forEach((name, hosts) -> map.put(name, new FullCluster(name, hosts)));
         Map<String, String> metadata =
-                ReleasedForm.settings(registry.settings(snapshot.service())).declared();
+                MetadataView.settings(registry.settings(snapshot.service())).declared();
         return new Full(
                 snapshot.service().name(), snapshot.service().group(), map, metadata == null ? Map.of() : metadata);
     }

@@ -8,7 +8,7 @@ import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.HealthCheck;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
@@ -77,9 +77,9 @@ final class NacosServiceCalls {
         Long expected = reader.expectedRevision(exchange.parameters());
         return new DeclareService(
                 service,
-                ReleasedForm.withoutRules(metadata),
+                MetadataView.withoutRules(metadata),
                 selector,
-                ReleasedForm.rulesIn(metadata),
+                MetadataView.rulesIn(metadata),
                 threshold,
                 condition,
                 expected);

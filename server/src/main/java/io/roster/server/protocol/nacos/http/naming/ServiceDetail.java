@@ -3,7 +3,7 @@
 package io.roster.server.protocol.nacos.http.naming;
 
 import io.roster.server.core.model.ClusterSettings;
-import io.roster.server.core.model.ReleasedForm;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
 import io.roster.server.core.state.ClaimView;
@@ -76,7 +76,7 @@ record ServiceDetail(
         ServiceName source =
                 registry.exists(service) ? service : registry.inheritance().source(service);
         ServiceSettings settings = registry.settings(source);
-        Map<String, String> declared = ReleasedForm.settings(settings).declared();
+        Map<String, String> declared = MetadataView.settings(settings).declared();
         Map<String, Cluster> clusters = new TreeMap<>();
         claims.stream()
                 .map(ClaimView::effective)

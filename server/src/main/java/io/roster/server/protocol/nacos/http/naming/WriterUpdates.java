@@ -10,9 +10,9 @@ import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.DurableCommand.SwapOverride;
 import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.OverrideFields;
 import io.roster.server.core.model.OverrideOrigins;
-import io.roster.server.core.model.ReleasedForm;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ClaimView;
 import io.roster.server.core.state.Registry;
@@ -63,7 +63,7 @@ record WriterUpdates(Registry registry, AuthorizedRegistry commands, DurableDrai
     private SwapOverride swap(Exchange exchange, SetOverride request, @Nullable ClaimView found) {
         AttributedOverride stored = drains.override(request.service(), request.key());
         OverrideOrigins origins = stored.origins();
-        Map<String, String> given = OverrideFields.of(ReleasedForm.withoutMarks(request.patch()));
+        Map<String, String> given = OverrideFields.of(MetadataView.withoutMarks(request.patch()));
         Map<String, String> ofOperators = ofOperators(request, stored, found);
         Predicate<String> isProtected = field -> field.startsWith(RESERVED) || ofOperators.containsKey(field);
 

@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates drains and traffic rules from and to the form of the released versions: a drain is an override with a mark
- * in its metadata, and a rule is metadata of the service. The APIs and a source registry still show this form. Data
- * of releases up to 0.4 may have it until its next change.
+ * The metadata view of drains and traffic rules: a drain is an override with a mark in its metadata, and a rule is
+ * metadata of the service. The APIs and a source registry show this view, and stored data may have it until its next
+ * change.
  *
  * <p>The Raft log is applied with these methods, so their results must never change. Stateless; thread: any.
  */
-public final class ReleasedForm {
+public final class MetadataView {
 
     private static final String MARK = "roster.drained.";
 
@@ -26,7 +26,7 @@ public final class ReleasedForm {
     private static final String OFF = "off";
     private static final InstanceOverride NONE = new InstanceOverride(null, null, null);
 
-    private ReleasedForm() {}
+    private MetadataView() {}
 
     /** The drains that have marked an override. */
     public static List<Drain> drainsIn(@Nullable InstanceOverride marked) {
