@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One directory of contents. Small ones are in {@link ContentPacks}; each other one has a file that is named after its
- * digest. Releases up to 0.4 gave small contents such files too. Thread: any that may wait for the disk.
+ * digest. Small contents are read from such files too. Thread: any that may wait for the disk.
  */
 final class ContentFiles {
 

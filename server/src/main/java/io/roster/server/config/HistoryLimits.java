@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param budget for the {@link OldVersions} of all configurations together; null if there is none
  * @param isByNamespace whether the budget includes deleted configurations, and the largest namespace loses first.
- *     Release 0.7 knows only the other rule, by which the largest history loses first.
+ *     In old commands, the largest history loses first.
  */
 public record HistoryLimits(
         int versions,

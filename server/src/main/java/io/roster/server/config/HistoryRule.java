@@ -15,10 +15,10 @@ import java.util.Set;
  */
 public enum HistoryRule {
 
-    /** For the commands of releases up to 0.8: a version ages from its publication. */
+    /** Only in old commands: a version ages from its publication. */
     FROM_PUBLICATION,
 
-    /** For the commands of releases up to 0.8: the same, but a deleted version ages from its deletion. */
+    /** Only in old commands: the same, but a deleted version ages from its deletion. */
     FROM_PUBLICATION_OR_DELETION,
 
     /**

@@ -31,7 +31,7 @@ public final class OldVersions {
     /** Most servers never exceed a budget, so each ranking exists only from its first use. */
     private @Nullable NamespaceRanking namespaces;
 
-    /** For the commands of release 0.7. */
+    /** For commands without {@link HistoryLimits#isByNamespace}. */
     private @Nullable SizeRanking<ConfigKey> histories;
 
     private volatile HistorySize size = HistorySize.ZERO;

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the old form of a rollout: a gray version with a percent rule and the steps in its name. The form has no meaning
- * in an entry that {@link ConfigEntry#isMigrated is migrated}. Other code asks {@link ConfigEntry}.
+ * Reads the old form of a rollout: a gray version with a percent rule and the steps in its name. The form has no
+ * meaning in an entry that {@link ConfigEntry#isMigrated is migrated}. Other code asks {@link ConfigEntry}.
  *
  * <p>The Raft log is applied with {@link #of}, so its results must never change. Stateless; thread: any.
  */

@@ -54,7 +54,7 @@ public record Rollout(
      * @param stepMs how long the step has run since then, without pauses; up to a minute behind
      * @param stops how many chosen clients have stopped in order, in all steps
      * @param places the chosen clients; empty after the end
-     * @param participants the applications; empty before the first client is chosen, and as release 0.5 stores it
+     * @param participants the applications; empty before the first client is chosen, and in old data
      * @param pause who paused it and why; null unless an operator did
      */
     public record Progress(
@@ -159,7 +159,7 @@ public record Rollout(
         public enum Kind {
             REJECTED,
             CRASHED,
-            /** Only in rollouts of release 0.4. */
+            /** Only in old data. */
             CRASH_LOOP,
             LOST,
             UNHEALTHY,

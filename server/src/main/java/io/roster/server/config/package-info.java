@@ -9,7 +9,6 @@
  *
  * <p>{@code ConfigState.resolve} gives a client's version on every protocol. From the nearest namespace, it takes a gray
  * version, else the rollout's, else the stable one. {@code ConfigCheck} derives types and checks syntax.
- * {@code ReleasedRollouts} reads the gray versions in which release 0.3 stored its rollouts.
  */
 @NullMarked
 package io.roster.server.config;

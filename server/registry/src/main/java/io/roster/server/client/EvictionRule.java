@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record EvictionRule(
         long nacosGraceMs, boolean isNacosGraceSet, Map<Cause, Long> massDisconnectMs, long maxStartupMs) {
 
-    /** What the SDK asks for if its user has set nothing. Before 0.7, it did not say whether that was so. */
+    /** What the SDK asks for if its user has set nothing. */
     public static final long DEFAULT_GRACE_MS = 5_000;
 
     public static final EvictionRule DEFAULT = new EvictionRule(

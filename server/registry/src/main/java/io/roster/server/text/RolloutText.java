@@ -13,7 +13,7 @@ public enum RolloutText implements Template {
     ONLY_STOP_OR_FINISH("the rollout of {0} was not changed, because an older release started it. It is converted"
             + " when all servers respond; try again then"),
     AT_STEP("at {0} %, {1}"),
-    /** Only in the history that releases up to 0.6 have written. */
+    /** Only in old data. */
     ROLLED_BACK("rolled back at {0} %: clients failed"),
     ROLLED_BACK_REJECTED("rolled back at {0} %: a client rejected the content"),
     ROLLED_BACK_GONE("rolled back at {0} %: a client crashed, exited or lost its connection"),

@@ -91,7 +91,7 @@ public final class AuditCalls {
         });
     }
 
-    /** The response to an empty request has the fields of released versions, and backups among the changes. */
+    /** The response to an empty request has only some fields of each event, and backups among the changes. */
     private ListAuditEventsResponse recent() {
         AuditSearch changes = new AuditSearch(
                 0,

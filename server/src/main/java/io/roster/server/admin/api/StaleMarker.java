@@ -27,7 +27,7 @@ final class StaleMarker<Q, R> extends SimpleForwardingServerCall<Q, R> {
         isMarked = mayBeStale;
     }
 
-    /** A quorum has confirmed the data. Release 0.4 ignores a request for that, so its callers need to know. */
+    /** A quorum has confirmed the data. A command that has asked for that checks the trailer. */
     void confirm() {
         isConfirmed = true;
     }

@@ -92,7 +92,7 @@ public final class ConfigEncoder {
         try {
             return message.setContentBytes(bytes).build();
         } catch (IllegalArgumentException notUtf8) {
-            // Released servers import files in any charset.
+            // A stored content may have been imported in any charset.
             return message.setContent(bytes.toStringUtf8()).build();
         }
     }

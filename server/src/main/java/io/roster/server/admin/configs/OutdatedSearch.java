@@ -100,7 +100,7 @@ final class OutdatedSearch {
             case REJECTED -> Cause.CAUSE_REJECTED;
             case PENDING -> {
                 if (wanted.version() == null && listener.isCurrent()) {
-                    // Clients before 0.6 do not report on a removal, so their silence proves nothing.
+                    // A client need not report on a removal, so its silence proves nothing.
                     yield report.filter(last -> last.state() != Delivery.State.REJECTED)
                                     .isPresent()
                             ? Cause.CAUSE_PENDING

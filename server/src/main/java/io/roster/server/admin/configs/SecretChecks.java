@@ -208,7 +208,7 @@ public final class SecretChecks {
                 .keyIds();
     }
 
-    /** Release 0.4 did not limit the decrypted form. Such a configuration can be edited and resealed, but not grow. */
+    /** Stored content may exceed the limit of the decrypted form. It can be edited and resealed, but not grow. */
     private long longestInForce(ConfigKey key) {
         ConfigEntry entry = store.configs().find(key);
         long longest = 0;

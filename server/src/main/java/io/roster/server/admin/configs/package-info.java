@@ -20,7 +20,7 @@
  * member can check it without stored state.
  *
  * <p>{@code DeliverySummary} counts the listeners of one version for {@code --wait} and the console. Between members, a
- * need for a restart travels as applied with property names, because release 0.4 reads an unknown state as pending.
+ * need for a restart travels as applied with property names.
  *
  * <p>{@code Config/Search} and the Nacos search share {@code ContentSearch}, which scans stored contents. There is no
  * index.

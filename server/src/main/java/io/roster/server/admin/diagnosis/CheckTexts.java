@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Describes a health check and its last result, such as "GET /health returned 503". Stateless; thread: any. */
 final class CheckTexts {
 
-    /** Members of all releases send the status and the timeout only in the detail of a result. */
+    /** Members send the status and the timeout only in the detail of a result. */
     private static final Pattern STATUS = Pattern.compile("(?:HTTP |gRPC )?status (\\w+)");
 
     private static final Pattern TIMEOUT = Pattern.compile("within (\\d+) ms");

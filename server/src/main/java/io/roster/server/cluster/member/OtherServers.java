@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks all other members, and names those that do not answer. A new question goes through {@link #call}; the other
- * methods have messages of their own because released servers expect them. Thread: any.
+ * methods have messages of their own because members of the previous release expect them. Thread: any.
  */
 public interface OtherServers {
 

@@ -225,7 +225,7 @@ public final class StoredMapper {
         return new Namespace(stored.getId(), stored.getName(), stored.getDescription(), stored.getParent());
     }
 
-    /** An operator's override has no origins, so that earlier releases can read it. */
+    /** An operator's override has no origins. */
     public static StoredOverride override(InstanceKey key, AttributedOverride override) {
         OverrideOrigins origins = override.origins();
         return override(key, override.values()).toBuilder()

@@ -32,7 +32,7 @@ final class AppliedRequests {
         }
     }
 
-    /** None if there are no keys, so that earlier versions can read the snapshot. */
+    /** None if there are no keys. */
     synchronized List<Record> records() {
         return oldestFirst.isEmpty()
                 ? List.of()

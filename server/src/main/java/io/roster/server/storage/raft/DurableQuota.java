@@ -78,7 +78,7 @@ final class DurableQuota implements WriterQuota {
         }
         ServiceName service = command.service();
         ServiceData copy = store.services().about(service, keys);
-        // A swap expects the override without the drains that earlier releases have stored in it.
+        // A swap expects the override without the drains that may be stored in it.
         keys.forEach(key -> copy.replaceDrains(key, KeptDrains.NONE));
         long instances = copy.instances.size();
         long bytes = copy.bytes();

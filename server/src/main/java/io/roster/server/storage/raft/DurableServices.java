@@ -139,7 +139,7 @@ final class DurableServices {
         return periods;
     }
 
-    /** Members of all releases must reach the same state from the log, and those up to 0.4 compare strings. */
+    /** Compares addresses as strings, because a stored entry never changes its effect. */
     private static Predicate<Drain> spelledAs(InstanceKey key) {
         return drain ->
                 drain.selector().by() != Drain.By.IP || drain.selector().value().equals(key.ip());

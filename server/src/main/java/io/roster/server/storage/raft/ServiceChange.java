@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What has changed in the durable data of one service. Used by one thread at a time. */
 final class ServiceChange {
-    /** Stands for this server's clock: commands that were written up to release 0.4 may have no time. */
+    /** Stands for this server's clock: an old command may have no time. */
     static final long NOW = -1;
 
     /** The changed times of persistent instances; 0 ends a slow start. */

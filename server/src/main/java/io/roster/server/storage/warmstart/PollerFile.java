@@ -49,7 +49,7 @@ public final class PollerFile implements AutoCloseable {
         this.lane = workers.open(WRITES);
     }
 
-    /** The services in the file. If it is empty, as that of 0.8, or damaged, these are all services. */
+    /** The services in the file. If it is empty or damaged, these are all services. */
     public synchronized ServiceDigests saved() {
         return saved;
     }

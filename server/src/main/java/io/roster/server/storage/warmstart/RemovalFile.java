@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the file {@code registry.removed}, in which releases before 0.7 noted the registrations of their snapshot that
- * were removed or replaced since. Each entry has 16 bytes: a hash of service, instance and client, and the stamp. Unused
- * entries are zero. Immutable.
+ * Reads the file {@code registry.removed}, which an old data directory may have. It lists the registrations of the
+ * snapshot that were removed or replaced since. Each entry has 16 bytes: a hash of service, instance and client, and
+ * the stamp. Unused entries are zero. Immutable.
  */
 final class RemovalFile {
     private static final Logger log = LoggerFactory.getLogger(RemovalFile.class);

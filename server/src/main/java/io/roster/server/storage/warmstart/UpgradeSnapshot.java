@@ -26,7 +26,7 @@ public final class UpgradeSnapshot {
 
     private static final String COPY = "registry.before-upgrade";
 
-    /** The version that has used the snapshot last. Released servers do not write this file. */
+    /** The version that has used the snapshot last. An old data directory lacks this file. */
     private static final String OPENED_BY = "registry.opened-by";
 
     private UpgradeSnapshot() {}
@@ -42,7 +42,7 @@ public final class UpgradeSnapshot {
             }
             SnapshotJournal journal = new SnapshotFile(data).journal();
             if (Files.exists(snapshot) && !Files.exists(journal.path())) {
-                // Releases before 0.7 have no journal, and a missing one would count as lost changes.
+                // An old snapshot has no journal, and a missing one would count as lost changes.
                 journal.append(Collections.emptyIterator());
             }
             // A lost or damaged marker is no reason to replace the copy.

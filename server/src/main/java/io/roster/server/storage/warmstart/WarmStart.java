@@ -286,7 +286,7 @@ final class WarmStart {
                 null));
     }
 
-    /** Released servers did not save how long an override waits. One without its instance was probably set in advance. */
+    /** Old snapshots omit how long an override waits. One without its instance was probably set in advance. */
     private static boolean waits(StoredOverride override, StoredService service) {
         if (override.getRevision() != 0) {
             return override.getLasting();

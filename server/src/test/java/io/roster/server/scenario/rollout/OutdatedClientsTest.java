@@ -87,7 +87,7 @@ class OutdatedClientsTest extends Sites {
                         EndRolloutRequest.newBuilder().setKey(Site.config("a")).build());
         clocks.jump(Duration.ofMinutes(1));
         eventually(
-                () -> assertThat(outcome(site)).as("an older SDK never reports").containsExactly(Cause.CAUSE_PENDING));
+                () -> assertThat(outcome(site)).as("a client need not report").containsExactly(Cause.CAUSE_PENDING));
 
         needsRestart(site, watch, 0);
         eventually(() -> assertThat(site.roster("status")).contains(PROBLEM));

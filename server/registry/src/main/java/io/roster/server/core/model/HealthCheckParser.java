@@ -176,7 +176,7 @@ final class HealthCheckParser {
 
     private long duration(String name, String value, long least, long most) {
         long durationMs = Durations.canonicalMillis(value);
-        // Older members of a cluster cannot read a check with hours.
+        // A member of 0.9 cannot read a check with hours.
         if (durationMs >= least && durationMs <= most && !value.endsWith("h")) {
             return durationMs;
         }

@@ -12,7 +12,7 @@
  * and rules in metadata; {@code MetadataView} translates.
  *
  * <p>{@code Host} compares addresses as values. An {@code InstanceKey} keeps the registered spelling, and the Raft log
- * compares strings, so that members of all releases reach the same state. {@code InstanceNames} and {@code Selection}
+ * compares strings, because a stored entry never changes its effect. {@code InstanceNames} and {@code Selection}
  * therefore give a command the stored or registered spelling before it is logged, and {@code Controls} looks up all
  * {@code Spellings} of a key. {@code Health} decides whether an instance is healthy, and why not.
  */

@@ -396,8 +396,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     /**
-     * A secret needs a new login. The SDK of release 0.4 only watches again, with its newest token, when its watch has
-     * ended. So a watch that follows nothing else ends, unless its caller says that it needs no such end.
+     * A secret needs a new login. A client that cannot log in again only watches again, with its newest token, when its
+     * watch has ended. So a watch that follows nothing else ends, unless its caller says that it needs no such end.
      */
     private void onWithheld(ConfigKey key, Throwable failure) {
         if (standing() == Standing.REVOKED) {
