@@ -10,7 +10,7 @@ public enum RolloutText implements Template {
     NEEDS_LARGER_STEP("{0}. Use a larger first step, or let each client report its own address"),
     RUN_BY_OLDER_SERVER("an older release started this rollout. It has reached {0} % of the addresses, and"
             + " continues when all servers respond"),
-    ONLY_STOP_OR_FINISH("the rollout of {0} was not changed, because an older release started it. It is converted"
+    NOT_CONVERTED_YET("the rollout of {0} was not changed, because an older release started it. It is converted"
             + " when all servers respond; try again then"),
     AT_STEP("at {0} %, {1}"),
     /** Only in old data. */

@@ -233,7 +233,7 @@ public final class Rollouts {
             }
             Rollout rollout = entry.runningRollout();
             if (rollout == null) {
-                throw RegistryException.precondition(RolloutText.ONLY_STOP_OR_FINISH.of(key));
+                throw RegistryException.precondition(RolloutText.NOT_CONVERTED_YET.of(key));
             }
             try {
                 store.execute(command.apply(entry, rollout)).join();
