@@ -81,6 +81,11 @@ final class CommandsPage {
         roster: Service orders was not found in namespace public. It exists in prod and staging; choose one with -n.
         ```
 
+        ## Older servers
+
+        The commands need a server of Roster 0.9 or newer. An older one would ignore options such as `--dry-run`, so a
+        command exits with 1 before it sends them. Use the `roster` command of that server's own release instead.
+
         ## Output for scripts
 
         Tables and sentences are for people, and may change between releases. In scripts, use `-o json` or `-o yaml`. Both have

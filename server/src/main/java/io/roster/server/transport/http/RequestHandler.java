@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpHeaderExcepti
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
 import io.roster.server.security.RejectedClients;
 import io.roster.server.security.principal.Permission;
+import io.roster.server.text.CommandLineText;
 import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.PortLimits;
 import io.roster.server.transport.TrustedProxies;
@@ -204,6 +205,10 @@ final class RequestHandler {
         if (browsers.allowPreflight(exchange)) {
             exchange.text(200, "");
             return;
+        }
+        if (exchange.header(CommandLineText.HEADER) != null) {
+            // This shows a command that the server is new enough, and saves it a request.
+            exchange.setHeader(CommandLineText.HEADER, "true");
         }
         exchange.api(route.api());
         if (filter.isOn()) {

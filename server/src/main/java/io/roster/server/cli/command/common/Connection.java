@@ -50,6 +50,8 @@ public final class Connection implements AutoCloseable {
     /** See {@link HttpChannel#probe}. */
     private final @Nullable Status probe;
 
+    private final ReleaseGuard guard;
+
     private @Nullable ManagedChannel grpc;
 
     /** Empty for a server without authentication. */
@@ -63,6 +65,7 @@ public final class Connection implements AutoCloseable {
         this.probe = channel.probe();
         boolean speaksHttp = probe != null && (probe.isOk() || probe.getCode() == Status.Code.DEADLINE_EXCEEDED);
         this.http = speaksHttp ? channel : null;
+        this.guard = new ReleaseGuard(address.hostPort(), channel.hasEchoed(), this::unary);
     }
 
     /**
@@ -189,7 +192,7 @@ public final class Connection implements AutoCloseable {
 
     /** The registry without a time limit, for streams. */
     public RegistryGrpc.RegistryBlockingStub streams() {
-        return RegistryGrpc.newBlockingStub(authenticated(grpc()));
+        return RegistryGrpc.newBlockingStub(ClientInterceptors.intercept(authenticated(grpc()), guard));
     }
 
     /** See {@link HttpChannel#get}; null if the address is a gRPC port. */
@@ -200,7 +203,11 @@ public final class Connection implements AutoCloseable {
 
     /** The channel for unary calls, with the credentials of the caller. */
     public Channel channel() {
-        return ClientInterceptors.intercept(authenticated(http == null ? grpc() : http), staleWarning);
+        return ClientInterceptors.intercept(unary(), staleWarning, guard);
+    }
+
+    private Channel unary() {
+        return authenticated(http == null ? grpc() : http);
     }
 
     private Channel grpc() {

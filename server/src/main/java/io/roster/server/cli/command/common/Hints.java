@@ -21,7 +21,7 @@ public final class Hints {
 
     private Hints() {}
 
-    /** Makes a call with a short timeout. Empty if it fails, for example at an older server. */
+    /** Makes a call with a short timeout. Empty if it fails. */
     public static <S extends AbstractStub<S>, R> Optional<R> read(S stub, Function<S, R> call) {
         try {
             return Optional.of(call.apply(stub.withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS)));

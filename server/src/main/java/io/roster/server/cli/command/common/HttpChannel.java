@@ -40,6 +40,7 @@ final class HttpChannel extends Channel {
 
     private final String address;
     private final @Nullable SSLSocketFactory tls;
+    private boolean hasEchoed;
 
     /** @param tls null for plain text */
     HttpChannel(String address, @Nullable SSLSocketFactory tls) {
@@ -59,6 +60,7 @@ final class HttpChannel extends Channel {
     @Nullable
     Status probe() throws IOException {
         HttpURLConnection http = open("health/live");
+        http.setRequestProperty(CommandLineText.HEADER, "true");
         http.setReadTimeout(CONNECT_TIMEOUT_MS);
         try {
             http.connect();
@@ -73,6 +75,7 @@ final class HttpChannel extends Channel {
             if (code != HttpURLConnection.HTTP_OK) {
                 return code < 0 ? null : failedProbe(http, refusal(http).getDescription());
             }
+            hasEchoed = http.getHeaderField(CommandLineText.HEADER) != null;
             try (InputStream answer = http.getInputStream()) {
                 answer.readNBytes(1_024);
             }
@@ -85,6 +88,11 @@ final class HttpChannel extends Channel {
         } catch (IOException other) {
             return null;
         }
+    }
+
+    /** Whether the response to the {@link #probe} has repeated {@link CommandLineText#HEADER}, as servers do since 0.10. */
+    boolean hasEchoed() {
+        return hasEchoed;
     }
 
     /** Whether the server says that it accepts clients. */
@@ -158,7 +166,7 @@ final class HttpChannel extends Channel {
     /** Reads the body of an error, which has a code and a message. */
     private static Status refusal(HttpURLConnection http) throws IOException {
         Status status = switch (http.getResponseCode()) {
-            // An older server has no route for a new call. A missing item has its code in the body.
+            // The server has no route for the call. A missing item has its code in the body.
             case 404 -> Status.UNIMPLEMENTED;
             case 502, 503, 504 -> Status.UNAVAILABLE;
             default -> Status.UNKNOWN;
