@@ -45,29 +45,17 @@ public final class ServiceEncoder {
                     claim.override(),
                     claim.drains())));
         }
-        return withHealth(message, claim.health());
+        message.getInstanceBuilder().setHealthy(claim.health().isHealthy());
+        return message.setHealth(health(claim.health())).build();
     }
 
-    /** A registration from a server of any release. Those up to 0.4 send the facts about health, but not the result. */
-    public static Claim completed(Claim claim) {
-        return claim.getHealth() != Claim.Health.HEALTH_UNSPECIFIED
-                ? claim
-                : withHealth(
-                        claim.toBuilder(),
-                        Health.of(
-                                claim.getInstance().getHealthy(), claim.getHeartbeatTimedOut(), claim.getCheckFails()));
-    }
-
-    private static Claim withHealth(Claim.Builder message, Health health) {
-        message.getInstanceBuilder().setHealthy(health.isHealthy());
-        return message.setHealth(
-                        switch (health) {
-                            case HEALTHY -> Claim.Health.HEALTH_HEALTHY;
-                            case HEARTBEATS_MISSING -> Claim.Health.HEALTH_HEARTBEATS_MISSING;
-                            case CHECK_FAILS -> Claim.Health.HEALTH_CHECK_FAILS;
-                            case REGISTERED_UNHEALTHY -> Claim.Health.HEALTH_REGISTERED_UNHEALTHY;
-                        })
-                .build();
+    private static Claim.Health health(Health health) {
+        return switch (health) {
+            case HEALTHY -> Claim.Health.HEALTH_HEALTHY;
+            case HEARTBEATS_MISSING -> Claim.Health.HEALTH_HEARTBEATS_MISSING;
+            case CHECK_FAILS -> Claim.Health.HEALTH_CHECK_FAILS;
+            case REGISTERED_UNHEALTHY -> Claim.Health.HEALTH_REGISTERED_UNHEALTHY;
+        };
     }
 
     /** An override with the effect of the drains. */

@@ -59,9 +59,7 @@ final class AccessCommands {
                     if (parts[2].isEmpty()) {
                         warn.accept("--grant " + text + ' ' + Scope.SERVICES.emptyPrefixWarning());
                     }
-                    // Release 0.5 would take an empty prefix for none, and grant the configurations too.
-                    return grant.setServicePrefix(parts[2].isEmpty() ? "*" : parts[2])
-                            .build();
+                    return grant.setServicePrefix(parts[2]).build();
                 })
                 .toList();
     }

@@ -69,10 +69,6 @@ final class AuditCommand extends ServerCommand {
         do {
             ListAuditEventsResponse page = server.operator()
                     .listAuditEvents(request.setPageSize(Math.min(PAGE, left)).build());
-            if (!page.getFiltered()) {
-                throw new CommandException(
-                        "this older server cannot search its audit log; to list its latest events, run: roster call ListAuditEvents");
-            }
             print(page, table(page), out);
             problems.add(page.getProblem());
             left -= page.getEventsCount();

@@ -51,7 +51,7 @@ final class DeregisterCommand extends ServerCommand {
         last.check(invocation);
     }
 
-    /** A server of release 0.4 needs the registered spelling. Under an address rule, the server finds the instance itself. */
+    /** One call removes one spelling of an address. Under an address rule, the server finds the instance itself. */
     private List<String> spellings(Connection server, InstanceKey key) {
         return InstanceArgument.registered(server, instance.service(), key).stream()
                 .filter(each -> InstanceArgument.isAmong(key, List.of(each.getCluster())))

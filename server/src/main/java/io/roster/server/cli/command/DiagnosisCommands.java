@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.CheckAddressesRequest;
 import io.roster.proto.v1.CheckAddressesResponse;
 import io.roster.proto.v1.ClientVersion;
@@ -44,20 +42,11 @@ final class DiagnosisCommands {
 
     private DiagnosisCommands() {}
 
-    /** Who subscribes to a service, in one line; empty if no program does, or if the server is too old to answer. */
+    /** Who subscribes to a service, in one line; empty if no application does. */
     static String callersOf(Connection server, ServiceRef service) {
-        try {
-            return text(server.diagnosis()
-                    .listCallers(
-                            ListCallersRequest.newBuilder().setService(service).build())
-                    .getCallersList());
-        } catch (StatusRuntimeException refusal) {
-            if (refusal.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-                    || refusal.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                return "";
-            }
-            throw refusal;
-        }
+        return text(server.diagnosis()
+                .listCallers(ListCallersRequest.newBuilder().setService(service).build())
+                .getCallersList());
     }
 
     private static String text(List<ServiceCaller> callers) {

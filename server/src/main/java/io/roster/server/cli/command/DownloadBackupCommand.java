@@ -2,13 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.BackupPart;
 import io.roster.proto.v1.BackupSummary;
 import io.roster.proto.v1.BackupsGrpc;
 import io.roster.proto.v1.DownloadBackupRequest;
-import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.OutputFile;
 import io.roster.server.cli.command.common.ServerCommand;
@@ -95,12 +92,6 @@ final class DownloadBackupCommand extends ServerCommand {
             HttpURLConnection http = server.get("v1/roster/backup?allowStale=" + allowsStale);
             isStale = http == null ? overGrpc(server, target) : overHttp(http, target);
             channel.force(true);
-        } catch (StatusRuntimeException refusal) {
-            if (refusal.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                throw new CommandException(
-                        "this server is too old to send backups: upgrade it, or run roster backup on its machine");
-            }
-            throw refusal;
         }
     }
 

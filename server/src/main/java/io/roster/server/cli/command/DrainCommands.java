@@ -18,7 +18,6 @@ import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.SingleInstance;
 import io.roster.proto.v1.UndrainRequest;
-import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.DurationOptions;
 import io.roster.server.cli.command.common.Table;
@@ -120,22 +119,20 @@ final class DrainCommands {
         }
 
         private boolean drainAll(Connection server, InstanceSelector selector, DrainWait wait, PrintWriter out) {
-            DrainEffect effect = wait.finish(send(
-                    selector,
-                    () -> server.drains()
-                            .drain(DrainAllRequest.newBuilder()
-                                    .setSelector(selector)
-                                    .setForce(isForced)
-                                    .setHold(isHeld)
-                                    .setReason(reason)
-                                    .setTimeoutMs(wait.serverTimeoutMs())
-                                    .build())));
+            warnOfVariables();
+            DrainEffect effect = wait.finish(server.drains()
+                    .drain(DrainAllRequest.newBuilder()
+                            .setSelector(selector)
+                            .setForce(isForced)
+                            .setHold(isHeld)
+                            .setReason(reason)
+                            .setTimeoutMs(wait.serverTimeoutMs())
+                            .build()));
             print(effect, out);
             effect.getServicesList().stream()
                     .filter(each -> each.getLoss() == ServiceEffect.Loss.LOSS_ALL)
                     .forEach(each ->
                             invocation.warn(LastInstanceWarning.text(each.getService(), each.getFallsBackTo())));
-            checkDetails(effect.hasDetails());
             noteExpiry(effect.getExpiryMs());
             PropagationText.warnOfLost(effect.getLostMembersList(), invocation);
             if (effect.getInstances() == 0) {
@@ -172,9 +169,6 @@ final class DrainCommands {
                             .build());
             last.check(invocation);
             DrainResponse drained = wait.finish(started);
-            // Beside an older server, the drain is an override.
-            boolean isDrain = drained.getOverride().getDrainsList().contains("instance");
-            checkDetails(isDrain);
             noteExpiry(drained.getExpiryMs());
             PropagationText.warnOfLost(drained.getPropagation().getLostMembersList(), invocation);
             if (drained.getMigrating()) {
@@ -191,8 +185,7 @@ final class DrainCommands {
                         + (isKeptListed || drained.getStillInTrafficCount() > 0
                                 ? ""
                                 : " Let running requests finish, then stop the application."));
-                out.println("To undo it: roster "
-                        + (isDrain ? "undrain " + options(selector) : "override " + options(selector) + " --remove"));
+                out.println("To undo it: roster undrain " + options(selector));
             } else {
                 PropagationText.print(drained.getPropagation(), out);
             }
@@ -203,13 +196,6 @@ final class DrainCommands {
             if (expiryMs > 0 && !isJson()) {
                 invocation.progress("The drain expires when an instance has been gone for "
                         + Durations.canonical(expiryMs) + ". For maintenance, repeat it with --hold.");
-            }
-        }
-
-        private void checkDetails(boolean areKnown) {
-            if (!areKnown && (isHeld || !reason.isEmpty())) {
-                throw new CommandException(
-                        "the drain is in effect, but this server is too old for --hold and --reason and has ignored them. Upgrade it to use them");
             }
         }
     }
@@ -261,13 +247,14 @@ final class DrainCommands {
 
         private void undrain(Connection server, PrintWriter out) {
             InstanceSelector selector = isSelecting() ? selector() : drained(server);
+            if (isSelecting()) {
+                warnOfVariables();
+            }
             print(
-                    send(
-                            selector,
-                            () -> server.drains()
-                                    .undrain(UndrainRequest.newBuilder()
-                                            .setSelector(selector)
-                                            .build())),
+                    server.drains()
+                            .undrain(UndrainRequest.newBuilder()
+                                    .setSelector(selector)
+                                    .build()),
                     out);
         }
 
@@ -299,9 +286,6 @@ final class DrainCommands {
             warnOfVariables();
             ListDrainsResponse all = server.drains()
                     .listDrains(ListDrainsRequest.newBuilder().setScope(scope()).build());
-            if (isNarrowed() && !all.hasScope()) {
-                throw serverTooOld();
-            }
             Table table = new Table("DRAIN", "INSTANCES", "WHERE", "HOLD", "BY", "SINCE", "REASON");
             Stream.concat(all.getDrainsList().stream(), all.getSingleDrainsList().stream())
                     .forEach(each -> table.row(

@@ -49,38 +49,20 @@ final class ExplainCommand extends ServerCommand {
         } else {
             print(answer, out);
         }
-        if (isNotRegistered(answer)) {
+        if (answer.getStates(0).getKind() == InstanceState.Kind.KIND_NOT_REGISTERED) {
             throw CommandException.notFound("Instance " + instance.text(key) + " was not found.");
         }
     }
 
-    private static boolean isNotRegistered(ExplainResponse explanation) {
-        // Servers up to 0.4 send no states.
-        if (explanation.getStatesCount() == 0) {
-            return explanation.getFactsList().stream()
-                    .anyMatch(fact -> fact.getReason() && fact.getTopic().equals("REGISTRATION"));
-        }
-        return explanation.getStates(0).getKind() == InstanceState.Kind.KIND_NOT_REGISTERED;
-    }
-
     private static void print(ExplainResponse explanation, PrintWriter out) {
         StateText text = StateText.forReader();
-        // Servers up to 0.4 send only the details.
-        if (explanation.getStatesCount() > 0) {
-            explanation.getStatesList().forEach(state -> out.println(Table.printable(text.of(state))));
-            out.println(Table.printable(explanation.getTraffic()));
-            out.println();
-        }
+        explanation.getStatesList().forEach(state -> out.println(Table.printable(text.of(state))));
+        out.println(Table.printable(explanation.getTraffic()));
+        out.println();
         boolean hasObstacle = explanation.getFactsList().stream().anyMatch(ExplainResponse.Fact::getReason);
         out.println(hasObstacle ? "Details (! marks what keeps traffic away):" : "Details:");
         for (ExplainResponse.Fact fact : explanation.getFactsList()) {
             out.println((fact.getReason() ? "  ! " : "  - ") + Table.printable(text.withLocalTimes(fact.getText())));
-        }
-        if (explanation.getStatesCount() == 0) {
-            out.println(
-                    explanation.getListed()
-                            ? "It is in the list that consumers receive."
-                            : "Consumers do not receive it.");
         }
     }
 }

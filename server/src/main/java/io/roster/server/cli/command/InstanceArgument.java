@@ -111,7 +111,6 @@ final class InstanceArgument {
 
     /** The listed keys of the instances at an address. Other calls leave disabled instances out, or need an operator. */
     static List<InstanceKey> registered(Connection server, ServiceRef service, InstanceKey key) {
-        // Servers up to 0.4 compare strings, so brackets that belong to the host stay.
         String host = key.getIp().contains(":") ? '[' + key.getIp() + ']' : key.getIp();
         SearchRequest.Builder request = SearchRequest.newBuilder()
                 .setText(host + ':' + key.getPort())
@@ -143,7 +142,7 @@ final class InstanceArgument {
         } catch (StatusRuntimeException rejected) {
             // The command's own request may still succeed, or gets the better error.
             return switch (rejected.getStatus().getCode()) {
-                case NOT_FOUND, UNIMPLEMENTED, PERMISSION_DENIED, INVALID_ARGUMENT -> List.of();
+                case NOT_FOUND, PERMISSION_DENIED, INVALID_ARGUMENT -> List.of();
                 default -> throw rejected;
             };
         }

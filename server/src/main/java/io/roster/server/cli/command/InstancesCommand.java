@@ -10,7 +10,6 @@ import io.roster.proto.v1.InstanceOverride;
 import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ListClaimsResponse;
 import io.roster.proto.v1.ListInstancesRequest;
-import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
@@ -32,15 +31,11 @@ final class InstancesCommand extends ServerCommand {
 
     @Override
     protected void run(Connection server, PrintWriter out) {
-        ListClaimsResponse sent = server.operator()
+        ListClaimsResponse claims = server.operator()
                 .listClaims(ListClaimsRequest.newBuilder()
                         .setService(service.ref())
                         .setWithStates(true)
                         .build());
-        ListClaimsResponse claims = sent.toBuilder()
-                .clearClaims()
-                .addAllClaims(Lists.transform(sent.getClaimsList(), ServiceEncoder::completed))
-                .build();
         if (claims.getClaimsCount() == 0) {
             service.requireIn(server);
             if (!isJson() && printInherited(server, out)) {
@@ -61,33 +56,13 @@ final class InstancesCommand extends ServerCommand {
                             + (claim.getNewest() ? "" : " (hidden by a newer registration)"),
                     instance.getCluster(),
                     claim.getStatesCount() == 0
-                            ? stateFromFlags(claim)
+                            ? "Healthy"
                             : String.join("; ", Lists.transform(claim.getStatesList(), text::of)),
                     override.hasWeight() ? override.getWeight() : instance.getWeight(),
                     claim.getClientId(),
                     metadata(claim));
         }
         table.print(out);
-    }
-
-    /** Servers send no states for a healthy instance, and up to release 0.4 for none. */
-    private static String stateFromFlags(Claim claim) {
-        InstanceOverride override = claim.getOverride();
-        boolean isEnabled = override.hasEnabled()
-                ? override.getEnabled()
-                : claim.getInstance().getEnabled();
-        String health = switch (claim.getHealth()) {
-            case HEALTH_HEALTHY -> "Healthy";
-            case HEALTH_HEARTBEATS_MISSING -> "Unhealthy: its heartbeats stopped";
-            case HEALTH_CHECK_FAILS -> "Unhealthy: its health check failed";
-            case HEALTH_REGISTERED_UNHEALTHY -> "Unhealthy: it is registered as unhealthy";
-            case HEALTH_UNSPECIFIED, UNRECOGNIZED -> claim.getInstance().getHealthy() ? "Healthy" : "Unhealthy";
-        };
-        return health
-                + (isEnabled ? "" : "; Disabled")
-                + (claim.getSlowStartPercent() == 0
-                        ? ""
-                        : "; In slow start: " + claim.getSlowStartPercent() + " % of its weight");
     }
 
     private boolean printInherited(Connection server, PrintWriter out) {

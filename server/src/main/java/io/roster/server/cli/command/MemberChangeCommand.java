@@ -64,7 +64,7 @@ abstract class MemberChangeCommand extends ServerCommand {
         }
     }
 
-    /** Returns whether to make the change. An older server would make it unchecked, and rejects this call. */
+    /** Returns whether to make the change. */
     final boolean check(Connection server, CheckMemberChangeRequest.Builder request, String verb, PrintWriter out) {
         CheckMemberChangeResponse checked =
                 server.operator().checkMemberChange(request.setMember(member).build());

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.DeleteNamespaceRequest;
 import io.roster.proto.v1.DeleteNamespaceResponse;
 import io.roster.proto.v1.GetNamespaceUseRequest;
@@ -103,7 +101,9 @@ final class NamespaceCommands {
         @Override
         protected void run(Connection server, PrintWriter out) {
             if (!isConfirmed) {
-                NamespaceUse use = use(server);
+                NamespaceUse use = server.operator()
+                        .getNamespaceUse(
+                                GetNamespaceUseRequest.newBuilder().setId(id).build());
                 warnOf(use);
                 if (!use.equals(NamespaceUse.getDefaultInstance()) && Terminal.declines("Delete it anyway?")) {
                     throw new CommandException("nothing was deleted");
@@ -116,23 +116,6 @@ final class NamespaceCommands {
                 warnOf(deleted.getUse());
             }
             print(deleted, "Deleted namespace " + id + '.', out);
-        }
-
-        private NamespaceUse use(Connection server) {
-            try {
-                return server.operator()
-                        .getNamespaceUse(
-                                GetNamespaceUseRequest.newBuilder().setId(id).build());
-            } catch (StatusRuntimeException failure) {
-                // Over HTTP, an older server answers an unknown call with NOT_FOUND.
-                Status.Code code = failure.getStatus().getCode();
-                if (code != Status.Code.UNIMPLEMENTED && code != Status.Code.NOT_FOUND) {
-                    throw failure;
-                }
-                return NamespaceUse.newBuilder()
-                        .setProblem("this older server cannot list them")
-                        .build();
-            }
         }
 
         private void warnOf(NamespaceUse use) {

@@ -3,8 +3,6 @@
 package io.roster.server.cli.command;
 
 import com.google.protobuf.Message;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.AddressInTraffic;
 import io.roster.proto.v1.DrainEffect;
 import io.roster.proto.v1.DrainScope;
@@ -28,7 +26,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -78,14 +75,13 @@ abstract class SelectingCommand extends ServerCommand {
         return !(ip + zone + app).isEmpty();
     }
 
-    /** Shows the effect of a drain. It has a call of its own: an older server would ignore a new field, and drain. */
+    /** Shows the effect of a drain. */
     final void dryRun(Connection server, InstanceSelector selector, PrintWriter out) {
-        DrainEffect effect = send(
-                selector,
-                () -> server.drains()
-                        .rehearse(RehearseRequest.newBuilder()
-                                .setSelector(selector)
-                                .build()));
+        if (isSelecting()) {
+            warnOfVariables();
+        }
+        DrainEffect effect = server.drains()
+                .rehearse(RehearseRequest.newBuilder().setSelector(selector).build());
         print(effect, out);
         if (effect.getServicesList().stream().anyMatch(each -> each.getLoss() != ServiceEffect.Loss.LOSS_UNSPECIFIED)) {
             throw CommandException.found("some services would lose more than half of their healthy instances");
@@ -112,34 +108,6 @@ abstract class SelectingCommand extends ServerCommand {
     final RuntimeException whichInstances() {
         return invocation.wrong(
                 "select the instances with SERVICE IP:PORT, or with exactly one of --ip, --zone and --app");
-    }
-
-    /** Makes a call with the selector. */
-    final DrainEffect send(InstanceSelector selector, Supplier<DrainEffect> call) {
-        if (isSelecting()) {
-            warnOfVariables();
-        }
-        try {
-            return call.get();
-        } catch (StatusRuntimeException refusal) {
-            if (refusal.getStatus().getCode() != Status.Code.INVALID_ARGUMENT) {
-                throw refusal;
-            }
-            // A server that knows a kind of selector names its field, such as "selector.scoped.address".
-            String field = String.valueOf(refusal.getStatus().getDescription()).split(":", 2)[0];
-            if ((selector.hasAddress() || selector.getScoped().hasAddress())
-                    && List.of("selector", "selector.scoped").contains(field)) {
-                throw new CommandException(
-                        "nothing was changed: this server is too old for --ip with a port. Upgrade all servers, or name one instance with SERVICE IP:PORT");
-            }
-            if ((selector.hasScoped() || selector.hasInstance()) && field.equals("selector")) {
-                throw selector.hasScoped()
-                        ? serverTooOld()
-                        : new CommandException(
-                                "nothing was changed: this server is too old to do that for one instance. Upgrade it, or use an upgraded member");
-            }
-            throw refusal;
-        }
     }
 
     final InstanceSelector selector() {
@@ -184,7 +152,7 @@ abstract class SelectingCommand extends ServerCommand {
         selector.setField(selector.getDescriptorForType().findFieldByName(field), value);
     }
 
-    final boolean isNarrowed() {
+    private boolean isNarrowed() {
         return !options(scope()).isEmpty();
     }
 
@@ -215,11 +183,6 @@ abstract class SelectingCommand extends ServerCommand {
             invocation.warn(ClientCommands.variable(option) + " has no effect here: the command spans all " + plural
                     + "; to narrow it, add " + option + ' ' + value);
         }
-    }
-
-    final CommandException serverTooOld() {
-        return new CommandException("nothing was changed: this server is too old to narrow the command with"
-                + options(scope()) + ". Upgrade it, or use an upgraded member");
     }
 
     /** A selector as the commands take it. */

@@ -12,7 +12,6 @@ import io.roster.proto.v1.OverviewGrpc;
 import io.roster.proto.v1.ServiceConfig;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.TimelineEvent;
-import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.Invocation;
 import io.roster.server.cli.command.common.ServerCommand;
@@ -34,10 +33,6 @@ record ServiceTimeline(ListServiceConfigsResponse used, GetTimelineResponse time
     static ServiceTimeline read(Connection server, ServiceRef service) {
         GetTimelineResponse timeline = overview(server)
                 .getTimeline(GetTimelineRequest.newBuilder().setService(service).build());
-        if (!timeline.hasService()) {
-            throw new CommandException("the server is too old for --service; upgrade it, or use roster changes "
-                    + ServiceArgument.arguments(service));
-        }
         if (timeline.getEventsList().stream().noneMatch(TimelineEvent::hasDeployment)) {
             var unused = ServiceArgument.summaryIn(server, service);
         }

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.AnonymousHost;
 import io.roster.proto.v1.GetMoveRequest;
@@ -94,29 +93,21 @@ final class StatusCommand extends ServerCommand {
         StatusProblems.addTo(table, all);
         print(all, table, out);
         invocation.warnIfIncomplete(all.getProblem());
-        List<String> older = all.hasProblemReport()
-                ? all.getProblemReport().getOlderMembersList()
-                : List.of(server.address().hostPort());
-        if (!older.isEmpty()) {
-            invocation.warn(
-                    "problems may be missing, because these servers run an older release that does not report them: "
-                            + String.join(", ", older));
-        } else if (all.getProblem().isEmpty()
+        if (all.getProblem().isEmpty()
                 && all.getProblemReport().getOutdatedClients().getSilentMembersCount() > 0) {
             invocation.warn(OutdatedText.gap(all.getProblemReport().getOutdatedClients()));
         }
         if (isCheck) {
-            check(all, older);
+            check(all);
         }
     }
 
     /** Fails unless all members have reported, and none has a problem. */
-    private static void check(ServerSummary all, List<String> olderMembers) {
+    private static void check(ServerSummary all) {
         if (StatusProblems.hasAny(all.getProblemReport()) || all.getHeldRemovals() > 0) {
             throw CommandException.found("There are problems that need attention.");
         }
         if (!all.getProblem().isEmpty()
-                || !olderMembers.isEmpty()
                 || all.getProblemReport().getOutdatedClients().getSilentMembersCount() > 0) {
             throw new CommandException("The check is incomplete, because a member has not reported all its problems.");
         }
@@ -144,9 +135,7 @@ final class StatusCommand extends ServerCommand {
                 table.row("Migration", status.getProblem());
             }
         } catch (StatusRuntimeException failure) {
-            if (failure.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-                table.row("Migration", "unknown (see roster migrate status)");
-            }
+            table.row("Migration", "unknown (see roster migrate status)");
         }
     }
 }

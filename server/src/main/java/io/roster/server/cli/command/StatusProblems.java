@@ -36,7 +36,7 @@ final class StatusProblems {
 
     static void addTo(Table table, ServerSummary all) {
         ProblemReport report = all.getProblemReport();
-        Multimaps.index(report.getProblemsList(), StatusProblems::remedy)
+        Multimaps.index(report.getProblemsList(), MemberProblem::getRemedy)
                 .asMap()
                 .forEach((remedy, problems) -> {
                     for (MemberProblem problem : problems) {
@@ -125,13 +125,6 @@ final class StatusProblems {
         if (recent.getTotal() > 0) {
             table.row("Remedy", "see why with roster rollout status CONFIG, then roll out a fix");
         }
-    }
-
-    /** A server before 0.6 sends none. */
-    private static String remedy(MemberProblem problem) {
-        return problem.getRemedy().isEmpty()
-                ? kind(problem).map(Problem.Kind::remedy).orElse("find the error in its log")
-                : problem.getRemedy();
     }
 
     /** Empty if only a newer server knows it. */

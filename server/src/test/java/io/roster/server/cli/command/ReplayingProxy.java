@@ -29,7 +29,7 @@ final class ReplayingProxy implements AutoCloseable {
     private static final int TLS_HANDSHAKE = 0x16;
     private static final Pattern LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
     private static final String NOT_RECORDED = "HTTP/1.1 502 Not recorded\r\nContent-Length: 0\r\n\r\n";
-    private static final String LIVE = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+    private static final String LIVE = "HTTP/1.1 200 OK\r\nRoster-Command-Line: true\r\nContent-Length: 0\r\n\r\n";
     private static final String MOVE = "/roster.v1.Move/";
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -94,16 +94,10 @@ final class ReplayingProxy implements AutoCloseable {
         // A command waits only briefly for its probe of the port, and then tries gRPC.
         String response = LIVE;
         if (!path.equals("/health/live")) {
-            // With --wait or --fail-if, a command reads these although its recording has not. They change nothing.
-            boolean isProbe =
-                    path.endsWith("/GetDelivery") || (path.endsWith("/ListRollouts") && !responses.containsKey(path));
-            response = isRecording || isProbe ? forward(path, request) : replay(path);
+            // With --wait, a command reads this although its recording has not. It changes nothing.
+            response = isRecording || path.endsWith("/GetDelivery") ? forward(path, request) : replay(path);
         }
         requests.add(request);
-        if (!isRecording) {
-            // With --linearizable, a command needs this confirmation, for which its recording has not asked.
-            response = response.replaceFirst("\r\n", "\r\nRoster-Stale: false\r\n");
-        }
         client.getOutputStream()
                 .write(response.replaceFirst("\r\n", "\r\nConnection: close\r\n")
                         .getBytes(ISO_8859_1));

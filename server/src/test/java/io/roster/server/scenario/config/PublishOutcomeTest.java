@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.Hashing;
-import com.sun.net.httpserver.HttpServer;
 import io.roster.proto.v1.ConfigDelivery;
 import io.roster.proto.v1.CountConfigListenersRequest;
 import io.roster.proto.v1.GetConfigDeliveryRequest;
@@ -23,8 +22,6 @@ import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -38,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -245,24 +241,6 @@ class PublishOutcomeTest extends Sites {
         CompletableFuture<?> unused = notified.thenCompose(changed -> longPoll(site, "db"));
 
         assertThat(put(site, 0, "db", "bad", WAIT)).contains("1 listener: 1 delivered without a report.");
-    }
-
-    @Test
-    void aServerWithoutTheCallGetsNoChange() throws IOException {
-        List<String> calls = new CopyOnWriteArrayList<>();
-        HttpServer old = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        old.createContext("/", exchange -> {
-            String path = exchange.getRequestURI().getPath();
-            calls.add(path);
-            exchange.sendResponseHeaders(path.endsWith("/GetDelivery") ? 404 : 200, -1);
-            exchange.close();
-        });
-        old.start();
-        opened(() -> old.stop(0));
-
-        assertThat(run(old.getAddress().getPort(), 1, "config put db " + file("content", "good") + WAIT))
-                .contains("nothing was changed: the server is too old for --wait");
-        assertThat(calls).noneMatch(path -> path.endsWith("/Publish"));
     }
 
     /** Listens as a Nacos 1.x client with the present content. */

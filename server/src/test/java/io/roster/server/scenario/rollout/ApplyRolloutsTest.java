@@ -8,12 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Context;
-import io.grpc.Server;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.stub.StreamObserver;
-import io.roster.proto.v1.ApplyConfigsRequest;
 import io.roster.proto.v1.ApplyConfigsResponse;
-import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.Rollout;
 import io.roster.proto.v1.SealRequest;
 import io.roster.proto.v1.SecretsGrpc;
@@ -30,8 +25,6 @@ import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -362,28 +355,6 @@ class ApplyRolloutsTest extends Sites {
         members.get(2).close();
         eventually(() -> assertThat(run(1, QUICK)).containsPattern("b.yaml .*may have listeners"));
         assertThat(contents("a.yaml", "b.yaml")).containsOnly(OLD);
-    }
-
-    @Test
-    void aServerThatIgnoresTheOptionPublishesNothing() throws IOException {
-        applied("a.yaml");
-        Server older = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new ConfigGrpc.ConfigImplBase() {
-                    @Override
-                    public void apply(ApplyConfigsRequest request, StreamObserver<ApplyConfigsResponse> response) {
-                        response.onNext(site.configs()
-                                .apply(request.toBuilder().clearWithRollouts().build()));
-                        response.onCompleted();
-                    }
-                })
-                .build()
-                .start();
-        opened(older::shutdownNow);
-        port = older.getPort();
-        write(NEW, "a.yaml");
-
-        assertThat(run(1, QUICK)).contains("too old");
-        assertThat(site.content("a.yaml")).isEqualTo(OLD);
     }
 
     private void applied(String... names) throws IOException {

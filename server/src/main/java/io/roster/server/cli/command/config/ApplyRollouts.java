@@ -78,7 +78,6 @@ final class ApplyRollouts {
             for (int round = 0; !isDone; round++) {
                 // A rollout may outlast a server or a login.
                 try (Connection server = command.connection.open()) {
-                    options.checkSupported(server, request.getNamespace());
                     isDone = advance(server, round == 0 ? plan : planAgain(server));
                 }
             }
@@ -95,8 +94,8 @@ final class ApplyRollouts {
 
     /** Whatever has happened during a rollout is not covered by --overwrite or --prune. */
     private ApplyConfigsResponse planAgain(Connection server) {
-        ApplyConfigsResponse plan = ConfigApplyCommand.send(
-                server, request.toBuilder().setCheckOnly(true).build());
+        ApplyConfigsResponse plan =
+                server.configs().apply(request.toBuilder().setCheckOnly(true).build());
         // Somebody else may have made some, such as another run of the same pipeline.
         remaining
                 .keySet()
@@ -133,7 +132,7 @@ final class ApplyRollouts {
         if (nextRollout(plan).isEmpty()) {
             unconfirmed.addAll(remaining.keySet());
         }
-        ApplyConfigsResponse result = ConfigApplyCommand.send(server, request);
+        ApplyConfigsResponse result = server.configs().apply(request);
         unconfirmed.clear();
         checkConflicts(result);
         Optional<AppliedConfig> next = nextRollout(result);

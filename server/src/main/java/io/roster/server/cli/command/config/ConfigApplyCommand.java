@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.config;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.AppliedConfig;
 import io.roster.proto.v1.AppliedConfig.Effect;
 import io.roster.proto.v1.ApplyConfigsRequest;
@@ -15,17 +13,17 @@ import io.roster.server.cli.command.common.InputFile;
 import io.roster.server.cli.command.common.NamespaceOption;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
-import io.roster.server.cli.command.config.ConfigDirectory.UsualFile;
 import io.roster.server.config.Steps;
 import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.config.archive.FileFilter;
 import io.roster.server.outcome.RegistryException;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -104,22 +102,20 @@ public final class ConfigApplyCommand extends ServerCommand {
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
         String checkedSteps = checkedSteps();
-        ConfigDirectory files =
-                ConfigDirectory.read(source.directory(), group(), usual -> appliedBefore(server, usual));
+        ConfigDirectory files = ConfigDirectory.read(source.directory(), group(), ConfigDirectory.UsualFiles.SKIP);
         files.leftOut().forEach(each -> invocation.warn("skipped " + each));
         if (files.metadata() != null) {
             invocation.warn("skipped " + ConfigArchive.METADATA + " (only roster config import reads attributes)");
         }
         List<String> gaps = CheckoutGaps.of(files);
         gaps.forEach(invocation::warn);
-        if (prunes && !gaps.isEmpty()) {
-            checkNothingToPrune(server, files, gaps);
+        if (prunes && !(gaps.isEmpty() && files.skippedUsual().isEmpty())) {
+            checkPrunable(orphans(server, files), files, gaps);
         }
         ApplyConfigsRequest.Builder request = request(files).setPrune(prunes && gaps.isEmpty());
-        // An older server would ignore the rollouts, so they begin with a dry run.
         request.setCheckOnly(isDryRun || checkedSteps != null);
         DeliveryWait wait = waiting.prepare(this, server, request.build());
-        ApplyConfigsResponse result = send(server, request.build());
+        ApplyConfigsResponse result = server.configs().apply(request.build());
         show(result, files, out);
         BatchReport report = new BatchReport(result, files);
         if (!result.getRejected()) {
@@ -190,24 +186,41 @@ public final class ConfigApplyCommand extends ServerCommand {
         return owner == null ? DirectoryOwner.of(source.directory(), group()) : owner;
     }
 
-    /** Earlier releases published such files. To skip them now would let them go stale, or prune them. */
-    private Predicate<UsualFile> appliedBefore(Connection server, List<UsualFile> usual) throws IOException {
-        Set<String> owned = new PublishedBefore(server, namespace.name).applied(owner(), usual, takesOver);
-        Predicate<UsualFile> isOwned = file -> owned.contains(file.group() + '/' + file.dataId());
-        usual.stream()
-                .filter(isOwned)
-                .forEach(file -> invocation.warn(file.shown() + " is applied because an earlier apply published it;"
-                        + " to stop that, add it to " + FileFilter.IGNORE_FILE));
-        return isOwned;
+    /**
+     * The owner's configurations without a file, as GROUP/NAME. No call lists them, so a dry run finds them. Its only file
+     * is invalid, so that no quota rejects it, and begins like a real one, so that the user may read it.
+     */
+    private List<String> orphans(Connection server, ConfigDirectory files) throws IOException {
+        ConfigDirectory.Entry first = files.entries().get(0);
+        ApplyConfigsRequest.Builder request = ApplyConfigsRequest.newBuilder()
+                .setNamespace(namespace.name)
+                .setOwner(owner())
+                .setCheckOnly(true);
+        request.addFilesBuilder()
+                .setGroup(first.group())
+                .setDataId(first.dataId().substring(0, Math.min(first.dataId().length(), 200)) + ".roster-dry-run.json")
+                .setContent("{");
+        Set<String> orphans = server.configs().apply(request.build()).getConfigsList().stream()
+                .filter(each -> each.getEffect() == Effect.EFFECT_ORPHANED)
+                .map(ConfigApplyCommand::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+        files.entries().forEach(each -> orphans.remove(each.group() + '/' + each.dataId()));
+        return List.copyOf(orphans);
     }
 
-    private void checkNothingToPrune(Connection server, ConfigDirectory files, List<String> gaps) throws IOException {
-        ConfigDirectory.Entry first = files.entries().get(0);
-        Set<String> orphans = new PublishedBefore(server, namespace.name).owned(owner(), first.group(), first.dataId());
-        files.entries().forEach(each -> orphans.remove(each.group() + '/' + each.dataId()));
-        if (!orphans.isEmpty()) {
+    /** Only a file that the user has deleted or excluded may lose its configuration. */
+    private static void checkPrunable(List<String> orphans, ConfigDirectory files, List<String> gaps) {
+        for (String orphan : orphans) {
+            Path skipped = files.skippedUsual().get(orphan);
+            if (skipped != null) {
+                throw new CommandException("nothing was changed: --prune would delete " + orphan + ", because "
+                        + skipped + " is skipped. To keep it, add the line !" + skipped.getFileName() + " to "
+                        + FileFilter.IGNORE_FILE + ". To delete it, add that line without the !");
+            }
+        }
+        if (!orphans.isEmpty() && !gaps.isEmpty()) {
             throw new CommandException("nothing was changed: --prune would delete "
-                    + orphans.iterator().next() + (orphans.size() > 1 ? " and " + (orphans.size() - 1) + " more" : "")
+                    + orphans.get(0) + (orphans.size() > 1 ? " and " + (orphans.size() - 1) + " more" : "")
                     + ", but the checkout is incomplete: " + gaps.get(0) + ". If that path has no configurations,"
                     + " add it to " + FileFilter.IGNORE_FILE);
         }
@@ -229,21 +242,6 @@ public final class ConfigApplyCommand extends ServerCommand {
                         .setDataId(each.dataId())
                         .setContent(each.content()));
         return request;
-    }
-
-    static ApplyConfigsResponse send(Connection server, ApplyConfigsRequest request) {
-        try {
-            ApplyConfigsResponse response = server.configs().apply(request);
-            if (request.getWithRollouts() && !response.getWithRollouts()) {
-                throw new CommandException("the server is too old for --rollout; upgrade it, or use rollout start");
-            }
-            return response;
-        } catch (StatusRuntimeException failure) {
-            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                throw new CommandException("the server is too old for config apply; upgrade it, or use config import");
-            }
-            throw failure;
-        }
     }
 
     static String name(AppliedConfig config) {

@@ -79,10 +79,7 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
             return;
         }
         copy.checkSealedValues();
-        PublishConfigResponse checked = server.configs().publish(copy.check(isForced));
-        if (checked.hasCheck()) {
-            warn(checked.getCheck());
-        }
+        warn(server.configs().publish(copy.check(isForced)).getCheck());
         new WriteWarnings(server, invocation).print(copy.writes(), 0);
         if (!isJson() && (isDryRun || copy.replaces())) {
             copy.printDifferences(out);

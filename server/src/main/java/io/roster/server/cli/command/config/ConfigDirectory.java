@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,10 +45,11 @@ final class ConfigDirectory {
     private final Path directory;
     private final Path root;
     private final String group;
+    private final UsualFiles usualFiles;
     private final Map<String, Entry> entries = new TreeMap<>();
     private final List<ConfigArchive.LeftOut> leftOut = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
-    private final List<UsualFile> usual = new ArrayList<>();
+    private final Map<String, Path> skippedUsual = new TreeMap<>();
 
     /** The path below the directory for each real path. */
     private final Map<Path, String> directories = new LinkedHashMap<>();
@@ -71,21 +71,17 @@ final class ConfigDirectory {
         }
     }
 
-    /** A file such as LICENSE, with the group and name that it would have. They need not be valid. */
-    record UsualFile(Path path, Path shown, String group, String dataId) {}
-
-    /** Chooses the usual files of a repository that are configurations nevertheless. */
-    interface Choice {
-        Choice ALL = usual -> file -> true;
-
-        /** Is called only if there are usual files. */
-        Predicate<UsualFile> among(List<UsualFile> usual) throws IOException;
+    /** What becomes of the usual files of a repository, such as LICENSE. */
+    enum UsualFiles {
+        SKIP,
+        READ
     }
 
-    private ConfigDirectory(Path directory, Path root, String group) {
+    private ConfigDirectory(Path directory, Path root, String group, UsualFiles usualFiles) {
         this.directory = directory;
         this.root = root;
         this.group = group;
+        this.usualFiles = usualFiles;
     }
 
     /**
@@ -95,12 +91,12 @@ final class ConfigDirectory {
      *     files are in the default group.
      * @throws CommandException if there are no configurations, or if a file cannot be read
      */
-    static ConfigDirectory read(Path directory, String group, Choice choice) throws IOException {
+    static ConfigDirectory read(Path directory, String group, UsualFiles usualFiles) throws IOException {
         Path root = directory.toRealPath();
         if (directory.toString().isEmpty() || !Files.isDirectory(root)) {
             throw new CommandException("'" + directory + "' is not a directory");
         }
-        ConfigDirectory read = new ConfigDirectory(directory, root, group);
+        ConfigDirectory read = new ConfigDirectory(directory, root, group, usualFiles);
         Path mounted = root.resolve(MOUNTED_DATA);
         Path top = Files.isSymbolicLink(mounted) ? read.target(mounted, directory.resolve(MOUNTED_DATA)) : root;
         if (Files.exists(top.resolve(FileFilter.IGNORE_FILE), LinkOption.NOFOLLOW_LINKS)) {
@@ -108,7 +104,6 @@ final class ConfigDirectory {
             read.filter = filter(shown, read.content(read.target(top.resolve(FileFilter.IGNORE_FILE), shown), shown));
         }
         read.addAll(top, directory, "", 0);
-        read.addUsualFiles(choice);
         if (!top.equals(root) && !top.equals(mounted.toRealPath())) {
             throw new CommandException(directory + " changed while it was read; try again");
         }
@@ -138,6 +133,11 @@ final class ConfigDirectory {
     /** The skipped files, except hidden ones. */
     List<ConfigArchive.LeftOut> leftOut() {
         return List.copyOf(leftOut);
+    }
+
+    /** The usual files that were skipped, by the GROUP/NAME that they would have. */
+    Map<String, Path> skippedUsual() {
+        return Collections.unmodifiableMap(skippedUsual);
     }
 
     /** The file {@link ConfigArchive#METADATA} of an unpacked export, or null. */
@@ -201,21 +201,19 @@ final class ConfigDirectory {
             } else if (verdict == Verdict.CONFIGURATION) {
                 add(target(child, shown), shown, group(shown, depth), name);
             } else if (verdict == Verdict.USUAL && (depth <= 1 || !group.isEmpty())) {
-                usual.add(new UsualFile(child, shown, group(shown, depth), name));
+                addUsual(child, shown, group(shown, depth), name);
             } else if (verdict != Verdict.HIDDEN) {
                 leftOut.add(new ConfigArchive.LeftOut(shown.toString(), verdict.reason()));
             }
         }
     }
 
-    private void addUsualFiles(Choice choice) throws IOException {
-        Predicate<UsualFile> isWanted = usual.isEmpty() ? file -> false : choice.among(List.copyOf(usual));
-        for (UsualFile file : usual) {
-            if (isWanted.test(file)) {
-                add(target(file.path(), file.shown()), file.shown(), file.group(), file.dataId());
-            } else {
-                leftOut.add(new ConfigArchive.LeftOut(file.shown().toString(), Verdict.USUAL.reason()));
-            }
+    private void addUsual(Path file, Path shown, String ofFile, String name) throws IOException {
+        if (usualFiles == UsualFiles.READ) {
+            add(target(file, shown), shown, ofFile, name);
+        } else {
+            skippedUsual.put(ofFile + '/' + name, shown);
+            leftOut.add(new ConfigArchive.LeftOut(shown.toString(), Verdict.USUAL.reason()));
         }
     }
 

@@ -2,20 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.config;
 
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.MetadataUtils;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.OutputFile;
 import io.roster.server.config.secret.SealedValues;
-import io.roster.server.transport.StaleReads;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -68,7 +62,9 @@ public final class ConfigGetCommand extends SingleConfigCommand {
         if (reloaded != null) {
             atExit(reloaded::stop);
         }
-        String error = deliver(read(server), reloaded, out);
+        Configuration config =
+                server.configs().get(request(revision).setDecrypt(decrypts).build());
+        String error = deliver(config, reloaded, out);
         if (!error.isEmpty()) {
             throw new CommandException(error);
         }
@@ -93,30 +89,6 @@ public final class ConfigGetCommand extends SingleConfigCommand {
 
     private static void atExit(Runnable task) {
         Runtime.getRuntime().addShutdownHook(new Thread(task, "roster-leave"));
-    }
-
-    private Configuration read(Connection server) {
-        AtomicReference<Metadata> trailers = new AtomicReference<>();
-        try {
-            Configuration config = server.configs()
-                    .withInterceptors(MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers))
-                    .get(request(revision).setDecrypt(decrypts).build());
-            checkConfirmed(trailers.get());
-            return config;
-        } catch (StatusRuntimeException failure) {
-            if (failure.getStatus().getCode() == Status.Code.NOT_FOUND) {
-                checkConfirmed(trailers.get());
-            }
-            throw failure;
-        }
-    }
-
-    /** A server of release 0.4 ignores the request for a linearizable read. */
-    private void checkConfirmed(@Nullable Metadata trailers) {
-        if (isLinearizable && (trailers == null || !trailers.containsKey(StaleReads.TRAILER))) {
-            throw new CommandException(
-                    "the server has not confirmed a linearizable read, which needs Roster 0.5; ask an upgraded member");
-        }
     }
 
     private void checkOptions() {

@@ -92,18 +92,16 @@ public final class ConfigImportCommand extends ServerCommand {
         if (file.isDirectory()) {
             // The attributes of an unpacked export name its original groups, so the server changes those.
             boolean isExport = Files.exists(file.directory().resolve(ConfigArchive.METADATA));
-            // Earlier releases imported files such as LICENSE. To skip them now would let them go stale.
             ConfigDirectory directory = isExport
-                    ? ConfigDirectory.read(file.directory(), "", ConfigDirectory.Choice.ALL)
-                    : ConfigDirectory.read(
-                            file.directory(), group, usual -> new PublishedBefore(server, namespace.name)::exists);
+                    ? ConfigDirectory.read(file.directory(), "", ConfigDirectory.UsualFiles.READ)
+                    : ConfigDirectory.read(file.directory(), group, ConfigDirectory.UsualFiles.SKIP);
             // A dump has groups of its own, too.
             request.setArchive(zip(directory)).setGroup(isExport || hasDump(directory) ? group : "");
             directory.leftOut().forEach(each -> leftOut.add(each.toString()));
         } else {
             request.setArchive(ByteString.copyFrom(file.read(ConfigRules.MAX_CONTENT_BYTES, ConfigArchive.SMALLER)));
         }
-        ImportConfigsResponse result = send(server, request.build());
+        ImportConfigsResponse result = server.configs().import_(request.build());
         report(result.toBuilder().addAllLeftOut(leftOut).build(), out);
         BatchReport effects = new BatchReport(result);
         if (!isDryRun && !isJson()) {
@@ -142,29 +140,8 @@ public final class ConfigImportCommand extends ServerCommand {
         return new FileFilter("").of(entry.group() + '/' + entry.dataId(), false) != FileFilter.Verdict.CONFIGURATION;
     }
 
-    /** An older server would ignore the new fields and import into other groups, so a dry run comes first. */
-    private static ImportConfigsResponse send(Connection server, ImportConfigsRequest request) {
-        if (request.getGroup().isEmpty() && request.getSourceNamespace().isEmpty()) {
-            return server.configs().import_(request);
-        }
-        ImportConfigsResponse preview =
-                server.configs().import_(request.toBuilder().setCheckOnly(true).build());
-        if (isFromOlderServer(preview)) {
-            throw new CommandException(
-                    "nothing was imported: the server is too old for --group and --source-namespace; upgrade it");
-        }
-        return request.getCheckOnly() ? preview : server.configs().import_(request);
-    }
-
-    private static boolean isFromOlderServer(ImportConfigsResponse response) {
-        return response.getConfigsList().stream().noneMatch(ImportedConfig::hasCheck);
-    }
-
     private void report(ImportConfigsResponse result, PrintWriter out) {
         result.getWarningsList().forEach(invocation::warn);
-        if (isFromOlderServer(result) && !isForced) {
-            invocation.warn(SingleConfigCommand.OLDER_CHECK);
-        }
         Table table = new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM");
         for (ImportedConfig each : result.getConfigsList()) {
             String name = each.getKey().getGroup() + '/' + each.getKey().getDataId();

@@ -170,8 +170,8 @@ public final class ConfigQueries {
                     "ADDRESS", "APP", "REVISION", "UP TO DATE", "VERSION", "CONNECTION", "SERVER", "USER", "STATE");
             all.getListenersList()
                     .forEach(each -> table.row(
-                            ListenerText.name(each).getAddress(),
-                            ListenerText.name(each).getApp(),
+                            each.getName().getAddress(),
+                            each.getName().getApp(),
                             each.getRevision(),
                             each.getCurrent() && each.getState() != ConfigListener.State.STATE_REJECTED ? "yes" : "no",
                             VersionText.assigned(each.getGray()),

@@ -13,15 +13,10 @@ import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.Invocation;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Finds the rejections that {@code config list} shows. Stateless. */
 final class ConfigRejections {
-
-    /** An older server, or a caller without a role for services. */
-    private static final Set<Status.Code> NOT_OFFERED =
-            Set.of(Status.Code.UNIMPLEMENTED, Status.Code.PERMISSION_DENIED);
 
     private ConfigRejections() {}
 
@@ -33,7 +28,8 @@ final class ConfigRejections {
                     .withDeadlineAfter(Connection.TIMEOUT_S, TimeUnit.SECONDS)
                     .listProblems(ListProblemsRequest.getDefaultInstance());
         } catch (StatusRuntimeException failure) {
-            if (!NOT_OFFERED.contains(failure.getStatus().getCode())) {
+            // A user without a role for services may not read them.
+            if (failure.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
                 invocation.warn("rejections are not shown: " + failure.getMessage());
             }
             return Map.of();

@@ -102,14 +102,14 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
         }
     }
 
-    /** Returns false if the report should be repeated. An older server takes none. */
+    /** Returns false if the report should be repeated. */
     boolean report(AcknowledgeConfigRequest.Builder report) {
         try {
             calls.withDeadlineAfter(REPORT_TIMEOUT_S, TimeUnit.SECONDS)
                     .acknowledge(report.setWatchId(id).setKey(key).build());
             return true;
         } catch (StatusRuntimeException failure) {
-            return failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
+            return false;
         }
     }
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.config;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.ConfigDelivery;
 import io.roster.proto.v1.ConfigKey;
@@ -34,20 +33,12 @@ final class DeliveryFollower implements DeliveryWait {
     private Connection server;
     private boolean hasFailed;
 
-    /** Counts the listeners before the change, which also shows that the server and the caller's role allow that. */
+    /** Counts the listeners before the change, which also shows that the caller's role allows that. */
     DeliveryFollower(ServerCommand command, Connection server, List<ConfigKey> keys, long timeoutMs) {
         this.command = command;
         this.server = server;
         this.timeoutMs = timeoutMs;
-        try {
-            keys.forEach(key -> listenersBefore.put(key, DeliveryProgress.connected(read(key))));
-        } catch (StatusRuntimeException failure) {
-            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                throw new CommandException(
-                        "nothing was changed: the server is too old for --wait; upgrade it, or leave out the option");
-            }
-            throw failure;
-        }
+        keys.forEach(key -> listenersBefore.put(key, DeliveryProgress.connected(read(key))));
     }
 
     @Override

@@ -32,17 +32,6 @@ public final class ListenerText {
         return property + " is overridden by " + source;
     }
 
-    /** A server before 0.6 does not know the instance. */
-    static ListenerName name(ConfigListener listener) {
-        if (listener.hasName()) {
-            return listener.getName();
-        }
-        return ListenerName.newBuilder()
-                .setApp(listener.getApp())
-                .setAddress(listener.getReportedIp().isEmpty() ? listener.getAddress() : listener.getReportedIp())
-                .build();
-    }
-
     static String connection(ConfigListener listener) {
         return (listener.getReportedIp().isEmpty() ? "" : listener.getReportedIp() + " via ")
                 + (listener.getPort() == 0

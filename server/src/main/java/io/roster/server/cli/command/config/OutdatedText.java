@@ -27,7 +27,7 @@ public final class OutdatedText {
 
     /** The clause for a list with silent members. */
     public static String gap(OutdatedClientList list) {
-        return "outdated clients may be missing, because these servers did not respond or run an older release: "
+        return "outdated clients may be missing, because these servers did not respond: "
                 + String.join(", ", list.getSilentMembersList());
     }
 

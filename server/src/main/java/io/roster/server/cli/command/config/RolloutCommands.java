@@ -119,22 +119,13 @@ public final class RolloutCommands {
                 throw invocation.wrong("--if-revision: " + expectedRevision + " (expected: 0 or more)");
             }
             options.warnOfMissingPlaceholder(invocation);
-            options.checkSupported(server, key().getNamespace());
             Configuration current = current(server);
             // The call's deadline must not run while a slow pipe is read.
-            StartRolloutRequest request = request(server, current);
+            StartRolloutRequest request = request(current);
             new WriteWarnings(server, invocation)
                     .beforeRollout(key(), request.getPublish().getContent());
             Rollout started = server.configs().startRollout(request);
-            if (started.hasCheck()) {
-                warn(started.getCheck());
-            } else if (!isForced) {
-                invocation.warn(OLDER_CHECK);
-            }
-            if (started.getRevision() == 0) {
-                invocation.warn("a server of an older version runs this rollout, so it may reach more listeners than a"
-                        + " step allows and miss failures");
-            }
+            warn(started.getCheck());
             started.getWarningsList().forEach(invocation::warn);
             if (!isJson()) {
                 String effect = current.getRevision() == 0 ? "Creating " : "Updating ";
@@ -148,15 +139,11 @@ public final class RolloutCommands {
             }
         }
 
-        private StartRolloutRequest request(Connection server, Configuration current) throws IOException {
-            PublishConfigRequest.Builder publish = publication(server, current, isForced)
-                    .setContent(file.readText())
-                    .setMessage(message);
+        private StartRolloutRequest request(Configuration current) throws IOException {
+            PublishConfigRequest.Builder publish =
+                    publication(current, isForced).setContent(file.readText()).setMessage(message);
             if (expectedRevision != null) {
                 publish.setExpectedRevision(expectedRevision);
-            } else if (options.areGiven()) {
-                // An older server would ignore the exclusions, but it rejects this field.
-                publish.setExpectedRevision(current.getRevision());
             }
             return options.request(publish, steps);
         }
@@ -258,9 +245,6 @@ public final class RolloutCommands {
                     .setKey(key())
                     .setExclusion(RolloutOptions.exclusion(client))
                     .build();
-            if (request.getExclusion().hasApp()) {
-                RolloutOptions.checkApplicationsSupported(server, key().getNamespace());
-            }
             Rollout changed = server.configs().excludeFromRollout(request);
             changed.getWarningsList().forEach(invocation::warn);
             end(server, changed, out);

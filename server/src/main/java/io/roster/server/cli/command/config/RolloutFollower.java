@@ -113,7 +113,7 @@ final class RolloutFollower implements AutoCloseable {
         }
     }
 
-    /** Never takes another rollout's outcome for that of this revision. Older servers name no revision. */
+    /** Never takes another rollout's outcome for that of this revision. One that awaits its conversion has none. */
     private Rollout read(long revision) {
         Rollout rollout = server.configs().getRollout(request);
         if (revision == 0 || rollout.getRevision() == revision) {

@@ -2,19 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.config;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.roster.proto.v1.ListRolloutsRequest;
-import io.roster.proto.v1.ListRolloutsResponse;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.RolloutExclusion;
 import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.cli.command.common.CommandException;
-import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.Invocation;
 import io.roster.server.cli.command.common.TimeArgument;
-import io.roster.server.config.Steps;
-import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -74,27 +67,9 @@ final class RolloutOptions {
         }
     }
 
-    /** An older server would start the rollout without these options. */
-    void checkSupported(Connection server, String namespace) {
-        if ((failIf != null || deadline != null) && !support(server, namespace).getSupportsCriteria()) {
-            throw new CommandException("the rollout was not started: a server may be too old for --fail-if and"
-                    + " --deadline (see roster members). Upgrade and start all servers");
-        }
-        if (requiresStart || fields().getExclusionsList().stream().anyMatch(RolloutExclusion::hasApp)) {
-            checkApplicationsSupported(server, namespace);
-        }
-    }
-
-    static void checkApplicationsSupported(Connection server, String namespace) {
-        if (!support(server, namespace).getSupportsApplications()) {
-            throw new CommandException("nothing was changed: a server may be too old for --require-start and app:NAME"
-                    + " (see roster members). Upgrade and start all servers");
-        }
-    }
-
     /** @param steps empty for the default */
     StartRolloutRequest request(PublishConfigRequest.Builder publish, String steps) {
-        return fields().setPublish(publish).setSteps(canonical(steps)).build();
+        return fields().setPublish(publish).setSteps(steps).build();
     }
 
     private StartRolloutRequest.Builder fields() {
@@ -107,28 +82,5 @@ final class RolloutOptions {
                 .setRequireStart(requiresStart)
                 .addAllExclusions(
                         excluded.stream().map(RolloutOptions::exclusion).toList());
-    }
-
-    private static ListRolloutsResponse support(Connection server, String namespace) {
-        try {
-            return server.configs()
-                    .listRollouts(ListRolloutsRequest.newBuilder()
-                            .setNamespace(namespace)
-                            .build());
-        } catch (StatusRuntimeException failure) {
-            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return ListRolloutsResponse.getDefaultInstance();
-            }
-            throw failure;
-        }
-    }
-
-    /** Older servers read only this form. The server reports malformed steps. */
-    private static String canonical(String steps) {
-        try {
-            return steps.isEmpty() ? steps : Steps.of(steps).text();
-        } catch (RegistryException malformed) {
-            return steps;
-        }
     }
 }

@@ -38,7 +38,7 @@ record RolloutPrinter(ServerCommand command, Connection server, PrintWriter out)
 
     /** A failure is only a warning, because the outcome decides the exit code. */
     private Rollout withOutdatedClients(Rollout rollout) {
-        if (rollout.getState() == Rollout.State.STATE_RUNNING || !rollout.hasKey()) {
+        if (rollout.getState() == Rollout.State.STATE_RUNNING) {
             return rollout;
         }
         try {

@@ -16,7 +16,6 @@ import io.roster.server.cli.command.common.GroupOptions;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.cli.command.common.Terminal;
-import io.roster.server.config.ConfigRules;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -24,10 +23,6 @@ import picocli.CommandLine.Parameters;
 
 /** A command about one configuration. */
 abstract class SingleConfigCommand extends ServerCommand {
-
-    static final String OLDER_CHECK =
-            "the syntax may not have been checked: this older server skips configurations of the"
-                    + " type text, whatever their extension";
 
     @Parameters(index = "0", paramLabel = "CONFIG", description = "The name (data id) of the configuration.")
     private String name = "";
@@ -88,42 +83,23 @@ abstract class SingleConfigCommand extends ServerCommand {
 
     /** A request for this configuration, with the strict check. Call it before the user types the content. */
     final PublishConfigRequest.Builder publication(Connection server, boolean isForced) {
-        return publication(server, current(server), isForced);
+        return publication(current(server), isForced);
     }
 
-    final PublishConfigRequest.Builder publication(Connection server, Configuration current, boolean isForced) {
+    final PublishConfigRequest.Builder publication(Configuration current, boolean isForced) {
         if (!isForced && !current.getEncryptedDataKey().isEmpty()) {
             throw new CommandException(
                     name + " is encrypted, and this command cannot encrypt. Publish it with a Nacos client that"
                             + " has the encryption plug-in, or publish it anyway with --force");
         }
-        PublishConfigRequest.Builder request =
-                PublishConfigRequest.newBuilder().setKey(key()).setStrict(true).setForce(isForced);
-        String type = current.getRevision() == 0 ? ConfigRules.typeOf(name) : null;
-        return type == null || derivesTypes(server) ? request : request.setType(type);
-    }
-
-    /** An older server would store a new configuration as unchecked text. */
-    private boolean derivesTypes(Connection server) {
-        return server.configs()
-                .publish(PublishConfigRequest.newBuilder()
-                        .setKey(key())
-                        .setType("text")
-                        .setContent("?")
-                        .setCheckOnly(true)
-                        .build())
-                .hasCheck();
+        return PublishConfigRequest.newBuilder().setKey(key()).setStrict(true).setForce(isForced);
     }
 
     /** Publishes a content, and prints the result with its warnings. Returns the revision. */
     final long publish(Connection server, PublishConfigRequest request, PrintWriter out) {
         WriteReport report = new WriteReport(this, server, key());
         PublishConfigResponse published = server.configs().publish(request);
-        if (published.hasCheck()) {
-            warn(published.getCheck());
-        } else if (!request.getForce()) {
-            invocation.warn(OLDER_CHECK);
-        }
+        warn(published.getCheck());
         report.published(published, request.getContent(), out);
         return published.getRevision();
     }

@@ -59,6 +59,6 @@ final class WaitOptions {
                 .setCheckOnly(true)
                 .setWithPreviousContents(false)
                 .build();
-        return prepare(command, server, () -> AppliedKeys.of(ConfigApplyCommand.send(server, dryRun)));
+        return prepare(command, server, () -> AppliedKeys.of(server.configs().apply(dryRun)));
     }
 }

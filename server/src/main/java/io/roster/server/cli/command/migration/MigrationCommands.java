@@ -32,7 +32,6 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -72,17 +71,6 @@ public final class MigrationCommands {
                         && !each.hasEqualMs()
                         && each.getDifferencesCount() == 0
                         && System.nanoTime() - endNanos < 0);
-    }
-
-    private static <T> T ifSupported(Supplier<T> readOnlyCall) {
-        try {
-            return readOnlyCall.get();
-        } catch (StatusRuntimeException failure) {
-            if (failure.getStatus().getCode() == Code.UNIMPLEMENTED) {
-                throw new CommandException("the server is too old for a read-only migration; upgrade it");
-            }
-            throw failure;
-        }
     }
 
     /** A command that ends with the status. */
@@ -139,7 +127,7 @@ public final class MigrationCommands {
             MoveStatus status = await(
                     server,
                     readOnly
-                            ? ifSupported(() -> server.migration().checkSourceReadOnly(request))
+                            ? server.migration().checkSourceReadOnly(request)
                             : server.migration().checkSource(request),
                     each -> each.getState() == MoveStatus.State.STATE_CHECKING);
             print(status, out);
@@ -189,7 +177,7 @@ public final class MigrationCommands {
                         "CONFLICTS_" + conflicts.name().toUpperCase(Locale.ROOT)));
             }
             MoveStatus first = readOnly
-                    ? ifSupported(() -> server.migration().startMoveReadOnly(request.build()))
+                    ? server.migration().startMoveReadOnly(request.build())
                     : server.migration().startMove(request.build());
             print(awaitCompared(server, first), out);
         }
@@ -217,7 +205,7 @@ public final class MigrationCommands {
                     .setPassword(SourcePassword.read(user, "the source registry"))
                     .setDryRun(dryRun)
                     .build();
-            EnableWritesResponse response = ifSupported(() -> server.migration().enableWrites(request));
+            EnableWritesResponse response = server.migration().enableWrites(request);
             if (isJson()) {
                 out.println(json(response, true));
             } else {

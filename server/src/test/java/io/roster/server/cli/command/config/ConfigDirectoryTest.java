@@ -32,7 +32,8 @@ class ConfigDirectoryTest {
             write(name, "1");
         }
         assertThat(read("")).containsExactly("DEFAULT_GROUP/a=1", "PAY/b=1");
-        assertThat(ConfigDirectory.read(folder, "", usual -> file -> false).leftOut())
+        assertThat(ConfigDirectory.read(folder, "", ConfigDirectory.UsualFiles.SKIP)
+                        .leftOut())
                 .hasSize(2);
         write("x/y/c", "1");
         assertThatThrownBy(() -> read("")).hasMessageContaining("too deep");
@@ -83,7 +84,7 @@ class ConfigDirectoryTest {
     }
 
     private Stream<String> read(String group) throws IOException {
-        return ConfigDirectory.read(folder, group, usual -> file -> false).entries().stream()
+        return ConfigDirectory.read(folder, group, ConfigDirectory.UsualFiles.SKIP).entries().stream()
                 .map(each -> each.group() + '/' + each.dataId() + '=' + each.content());
     }
 

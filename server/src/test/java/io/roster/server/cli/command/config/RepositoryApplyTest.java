@@ -224,17 +224,15 @@ class RepositoryApplyTest {
     }
 
     @Test
-    void whatAnEarlierImportPublishedKeepsBeingImported() throws Exception {
+    void whatAnEarlierImportOfAZipFilePublishedKeepsBeingImported() throws Exception {
         repository("shop", "a.yaml", "Dockerfile", "LICENSE");
         git("-C shop archive --prefix=shop-main/ --output=../shop.zip HEAD");
 
-        for (String source : List.of("shop", "shop.zip --group DEFAULT_GROUP")) {
-            server.nextNamespace();
-            server.put("Dockerfile", "first");
-            server.run(0, "config import --existing replace " + folder + '/' + source);
-            assertThat(server.run(0, "config get Dockerfile")).startsWith("a: 1");
-            assertThat(all()).doesNotContain("LICENSE");
-        }
+        server.put("Dockerfile", "first");
+        server.run(0, "config import --existing replace --group DEFAULT_GROUP " + folder.resolve("shop.zip"));
+        assertThat(server.run(0, "config get Dockerfile")).startsWith("a: 1");
+        assertThat(all()).doesNotContain("LICENSE");
+
         server.nextNamespace();
         server.put("-g shop-main a.yaml", "a: 0");
         assertThat(server.run(0, "config import --existing replace " + folder.resolve("shop.zip")))
@@ -242,43 +240,27 @@ class RepositoryApplyTest {
         assertThat(server.run(0, "config get -g shop-main a.yaml")).startsWith("a: 1");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"x.bak", "x_BACKUP_4711.json"})
-    void aManualDeletionOfSuchAFileIsAConflict(String name) throws Exception {
-        applyAsRelease04(name, "{}");
-        server.put("LICENSE", "published and deleted by hand");
-        write("shop/LICENSE", "never applied");
-        write("shop/a.yaml", "a: 1");
-        server.run(0, "config delete LICENSE");
-        server.run(0, "config delete " + name);
-
-        assertThat(apply(1, "shop --prune")).contains("deleted since the last apply");
-        assertThat(apply(0, "shop --prune --overwrite")).contains("Applied 2 changes");
-        assertThat(all()).contains(name).doesNotContain("LICENSE");
-    }
-
     @Test
-    void suchAFileIsTakenOverWithTheOthers() throws Exception {
-        applyAsRelease04("x.bak", "first");
-        write("shop/x.bak", "second");
+    void theConfigurationOfASkippedFileIsPrunedOnlyIfTheIgnoreFileNamesIt() throws Exception {
         write("shop/a.yaml", "a: 1");
-
-        server.run(0, "config apply --owner moved --take-over " + folder.resolve("shop"));
-        assertThat(server.run(0, "config get x.bak")).isEqualTo("second");
-    }
-
-    @Test
-    void aFileThatAnEarlierApplyPublishedKeepsBeingApplied() throws Exception {
-        applyAsRelease04("Jenkinsfile", "first");
-        server.run(0, "call SetQuota {\"namespace\":\"" + server.namespace() + "\",\"configs\":1}");
+        write("shop/Jenkinsfile", "first");
+        write("shop/.rosterignore", "!Jenkinsfile");
+        apply(0, "shop");
+        server.run(0, "call SetQuota {\"namespace\":\"" + server.namespace() + "\",\"configs\":2}");
         write("shop/LICENSE", "never published");
         assertThat(apply(0, "shop --prune")).contains("No changes.");
 
-        write("shop/Jenkinsfile", "second");
-        assertThat(apply(0, "shop --prune")).contains("Applied 1 change", "an earlier apply");
-        assertThat(server.run(0, "config get Jenkinsfile")).isEqualTo("second");
-        write("shop/Jenkinsfile", "");
-        assertThat(apply(1, "shop --prune")).contains("is blank");
+        write("shop/.rosterignore", "");
+        write("shop/a.yaml", "a: 2");
+        assertThat(apply(1, "shop --prune --overwrite --force"))
+                .contains("nothing was changed: --prune would delete DEFAULT_GROUP/Jenkinsfile", "!Jenkinsfile");
+        assertThat(server.run(0, "config get a.yaml")).isEqualTo("a: 1");
+        assertThat(apply(0, "shop")).contains("skipped", "Jenkinsfile", "Applied 1 change");
+        assertThat(server.run(0, "config get Jenkinsfile")).isEqualTo("first");
+
+        write("shop/.rosterignore", "Jenkinsfile");
+        assertThat(apply(0, "shop --prune")).contains("Applied 1 change");
+        assertThat(all()).doesNotContain("Jenkinsfile");
     }
 
     @Test
@@ -304,13 +286,6 @@ class RepositoryApplyTest {
         server.run(0, "config import " + folder.resolve("export"));
         server.run(0, "config import --group OTHER " + folder.resolve("dump"));
         assertThat(all()).contains("LICENSE").containsPattern("OTHER +dumped").doesNotContain("nacos.sql");
-    }
-
-    private void applyAsRelease04(String name, String content) throws IOException {
-        write("shop/" + name, content);
-        String request = "{'namespace':'%s','owner':'shop','files':[{'dataId':'%s','content':'%s'}]}"
-                .formatted(server.namespace(), name, content);
-        server.run(0, "call Config/Apply " + request.replace('\'', '"'));
     }
 
     private void shopWithSubmodule(String directory) throws Exception {
