@@ -8,7 +8,6 @@ import { Checked, hasWarnings, Warnings } from './config-check.js';
 import { nameOf, Outcome, WarningCount } from './config-parts.js';
 import { OpenAsDraft } from './config-promote.js';
 import { Difference } from './difference.js';
-import { nameOf as listenerName } from './listener-name.js';
 import { Action, Badge, Failure } from './parts.js';
 import { configHref } from './route.js';
 import { count, t } from './text.js';
@@ -25,7 +24,7 @@ const MAX_CHARACTERS = 20 << 20;
 function Listeners({ audience }) {
   if (!audience) return html`<p class="soft">${t('You may not see who listens.')}</p>`;
   const { listeners = [], inheritingNamespaces: heirs } = audience;
-  const names = [...new Set(listeners.map((each) => listenerName(each).app ?? listenerName(each).address))];
+  const names = [...new Set(listeners.map(({ name }) => name.app ?? name.address))];
   const named = names.length > MAX_NAMED_LISTENERS ? [...names.slice(0, MAX_NAMED_LISTENERS), '…'] : names;
   return html`<p>${t('Listeners: {0}', count(listeners.length))}
       ${named.length > 0 && html` <span class="soft">(${named.join(', ')})</span>`}</p>

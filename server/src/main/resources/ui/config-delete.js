@@ -43,7 +43,7 @@ function DeleteOverride({ namespace, ...dialog }) {
 /** @param {{ config: ConfigState }} props */
 export function Delete({ config }) {
   const { key, stable, overriddenNamespace } = config;
-  // The dialog keeps its kind while members of different releases respond in turn.
+  // The dialog keeps its kind if the configuration changes meanwhile.
   const [opened, setOpened] = useState(null);
   const title = t('Delete {0}', key.dataId);
   return html`${mayWrite(key) && ownRevision(key, stable) !== '0' && html`<button type="button" aria-label=${title}

@@ -7,7 +7,7 @@ import { incomplete } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReachedServices } from './config-services.js';
 import { useOperatorCall } from './config-versions.js';
-import { nameOf, nameText } from './listener-name.js';
+import { nameText } from './listener-name.js';
 import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
 import { configHref } from './route.js';
@@ -18,7 +18,7 @@ import { count, number, revisionText, t } from './text.js';
  * @typedef {{ address: string, port?: number, reportedIp?: string, app?: string, user?: string, revision?: string,
  *   current?: boolean, state?: string, error?: string, gray?: string, server?: string, reached?: boolean,
  *   restartProperties?: string[], overriddenProperties?: Record<string, string>,
- *   name?: import('./listener-name.js').Name }} Listener
+ *   name: import('./listener-name.js').Name }} Listener
  */
 
 const MAX_NAMED = 20;
@@ -59,8 +59,8 @@ function versionOf({ gray }) {
 
 /** @type {import('./table.js').Column<Listener>[]} */
 export const listenerColumns = [
-  [t('Application'), (row) => nameOf(row).app],
-  [t('Address'), (row) => html`<span class="mono">${nameOf(row).address}</span>`],
+  [t('Application'), (row) => row.name.app],
+  [t('Address'), (row) => html`<span class="mono">${row.name.address}</span>`],
   [t('Received revision'), revisionOf, 'number', (row) => number(row.revision)],
   [t('Version'), versionOf],
   [t('State'), (row) => html`${stateOf(row)}${overriddenOf(row)}`],
@@ -111,7 +111,7 @@ export function Recipients({ config, mode, gray, rule }) {
   const kept = config.grays.filter((each) => mode !== 'delete' && each.gray !== gray).map((each) => each.gray);
   const matching = listeners.filter((each) => !rule || each.reached);
   const reached = matching.filter((each) => !kept.includes(each.gray))
-    .sort((one, other) => compare(sortKey(nameText(nameOf(one))), sortKey(nameText(nameOf(other)))));
+    .sort((one, other) => compare(sortKey(nameText(one.name)), sortKey(nameText(other.name))));
   const numbers = [count(reached.length), count(listeners.length)];
   return html`<${Failure} error=${error ?? incomplete(data)} />
     <${ReachedServices} configKey=${config.key} rule=${rule} gray=${gray} deletion=${mode === 'delete'} when="once" />
@@ -125,7 +125,7 @@ export function Recipients({ config, mode, gray, rule }) {
         ${matching.length > reached.length
           && ` ${t('Listeners that keep their gray version: {0}.', count(matching.length - reached.length))}`}</p>
       ${reached.length > 0 && html`<details><summary>${t('Addresses of the listeners')}</summary><ul class="recipients">
-        ${reached.slice(0, MAX_NAMED).map((each) => html`<li>${nameText(nameOf(each))}</li>`)}
+        ${reached.slice(0, MAX_NAMED).map((each) => html`<li>${nameText(each.name)}</li>`)}
         ${reached.length > MAX_NAMED && html`<li>${t('and {0} more', count(reached.length - MAX_NAMED))}</li>`}
       </ul></details>`}`}`;
 }

@@ -11,7 +11,7 @@ import { t } from './text.js';
 /**
  * @typedef {import('./config-parts.js').ConfigKey} ConfigKey
  * @typedef {import('./config-parts.js').Configuration} Configuration
- * @typedef {{listeners?: {app?: string, address: string, reportedIp?: string, gray?: string}[], problem?: string,
+ * @typedef {{listeners?: import('./config-listeners.js').Listener[], problem?: string,
  *   inheritingNamespaces?: string[]}} Audience
  *
  * @typedef {object} Plan

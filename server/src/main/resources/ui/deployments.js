@@ -15,7 +15,7 @@ import { clock, count, number, t } from './text.js';
 const kinds = { ip: t('Host (IP address)'), zone: t('Zone'), app: t('Application') };
 const losses = { LOSS_ALL: t('no healthy instance left'), LOSS_MORE_THAN_HALF: t('loses more than half of its healthy instances') };
 
-/** A host with a port has a selector of its own, which an older server rejects. IPv6 needs brackets for it. */
+/** A host with a port has a selector of its own. IPv6 needs brackets for it. */
 const selectorOf = (by, value) => ({ [by === 'ip' && /^(\[.+\]|[^:]+):\d+$/.test(value) ? 'address' : by]: value });
 
 const within = (selector, scope) => (scope ? { scoped: { ...selector, scope } } : selector);

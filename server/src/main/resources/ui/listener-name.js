@@ -6,12 +6,6 @@ import { count, t } from './text.js';
 
 /** @typedef {{ app?: string, address: string }} Name */
 
-/**
- * A server before 0.6 does not know the instance.
- * @type {(listener: { name?: Name, app?: string, address: string, reportedIp?: string }) => Name}
- */
-export const nameOf = ({ name, app, address, reportedIp }) => name ?? { app, address: reportedIp ?? address };
-
 /** @type {(name: Name) => string} */
 export const nameText = ({ app, address }) => (app ? t('{0} at {1}', app, address) : address);
 

@@ -35,7 +35,7 @@ export function causeOf({ config: { dataId }, cause, restartProperties = [] }) {
  * @param {ClientList} [list]
  */
 export const gapIn = (list) => list?.silentMembers && {
-  message: t('Outdated clients may be missing, because these servers did not respond or run an older release: {0}',
+  message: t('Outdated clients may be missing, because these servers did not respond: {0}',
     list.silentMembers.join(', ')),
 };
 

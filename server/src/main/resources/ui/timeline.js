@@ -107,7 +107,6 @@ export function Timeline({ service }) {
       <span class="soft">${joined(t('Last 24 hours, at most 50 of each kind'),
     !mayEverywhere('operate') && t('without actions of operators'))}</span></div>
     <${Failure} error=${error ?? silence(data) ?? unreadable} />
-    ${service && data && !data.service && html`<p class="warn">${t('This server is too old to filter by service.')}</p>`}
     ${data?.allConfigs && html`<p class="warn">
       ${t('The configurations of this service are not all known, so the timeline includes all those of its namespace.')}</p>`}
     ${data && !events.length && html`<p class="soft">${t('No changes are known.')}</p>`}
