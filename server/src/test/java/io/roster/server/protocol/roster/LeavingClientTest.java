@@ -57,20 +57,20 @@ class LeavingClientTest {
     }
 
     @Test
-    void aStoppingMemberWaitsForAnOldSdkButNotForAnUnknownClient() {
+    void aStoppingMemberWaitsOnlyForAClientThatMovesByItself() {
         wire.askToLeave();
         assertThat(wire.awaitsLeavingClients()).isFalse();
 
-        TestStream oldSdk = wire.connects();
-        oldSdk.requestOk(ClientMessage.newBuilder()
+        TestStream sdk = wire.connects();
+        sdk.requestOk(ClientMessage.newBuilder()
                 .setHello(Hello.newBuilder()
                         .setClientKind(ClientKind.CLIENT_KIND_CONNECTION)
-                        .setSdkName("roster-java")));
+                        .setFollowsQuorum(true)));
         wire.askToLeave();
         assertThat(wire.awaitsLeavingClients()).isTrue();
 
         catchUp.complete(true);
-        oldSdk.halfCloses();
+        sdk.halfCloses();
         assertThat(wire.awaitsLeavingClients()).isFalse();
     }
 

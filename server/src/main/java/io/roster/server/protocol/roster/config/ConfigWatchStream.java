@@ -161,7 +161,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         }
         selected.names().forEach(key -> parts.endings().onListen(client.process(), key));
         parts.streams().add(this);
-        progress.start(WatchStart.of(wanted, parts.streams().hasSession(peer().address())), secrets.needsEverything());
+        progress.start(WatchStart.of(wanted), secrets.needsEverything());
         isAhead = progress.startRevision() > parts.store().configs().revision();
         if (isAhead) {
             out().send(ConfigEvent.newBuilder()

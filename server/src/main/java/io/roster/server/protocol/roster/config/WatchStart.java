@@ -22,21 +22,12 @@ record WatchStart(long revision, boolean wantsResync, Contents contents) {
         UNKNOWN
     }
 
-    /**
-     * Released SDKs cannot ask for a resync, and ignore a content that they have. Other callers may take each event for
-     * a change.
-     *
-     * @param hasSession whether the connection looks like that of an SDK
-     */
-    static WatchStart of(WatchConfigsRequest request, boolean hasSession) {
+    static WatchStart of(WatchConfigsRequest request) {
         long revision = Math.max(request.getAfterRevision(), request.getResyncRevision());
         if (request.hasResyncRevision()) {
             return new WatchStart(revision, true, request.getResyncRevision() == 0 ? Contents.NONE : Contents.SOME);
         }
-        boolean isSdk = hasSession
-                && request.getSelectorsCount() == 1
-                && !request.getSelectors(0).getPrefix();
-        return revision == 0 ? NOTHING : new WatchStart(revision, isSdk, Contents.UNKNOWN);
+        return revision == 0 ? NOTHING : new WatchStart(revision, false, Contents.UNKNOWN);
     }
 
     /** Whether it comes from another history than that of a server with this revision, which must not be lagging. */

@@ -38,9 +38,6 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
 
     private static final long MOVED_MS = 1_000;
 
-    /** Every release of the Java SDK sends this name, and moves when it is asked to. */
-    private static final String JAVA_SDK = "roster-java";
-
     /** What the client was last told about this member's quorum. */
     private enum Quorum {
         NOT_FOLLOWED,
@@ -131,7 +128,7 @@ public final class ConnectStream extends StreamCall<InboundMessage> implements O
             Hello hello = decoded.message().getHello();
             process = Text.shown(hello.getProcess());
             toldQuorum = hello.getFollowsQuorum() ? Quorum.PRESENT : Quorum.NOT_FOLLOWED;
-            movesByItself = hello.getFollowsQuorum() || hello.getSdkName().equals(JAVA_SDK);
+            movesByItself = hello.getFollowsQuorum();
             opener.start(handshake);
         } else if (session == null) {
             throw RegistryException.precondition(
