@@ -100,13 +100,6 @@ final class ConfigImport
     /** Nothing yet: the active profiles decide where an import comes from. */
     @Override
     public List<Location> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        ConfigImports imports = ImportLifecycle.find(context.getBinder());
-        if (imports != null && location.hasPrefix(PREFIX)) {
-            imports.groups()
-                    .onDeclared(
-                            location.getValue(),
-                            RosterProperties.of(context.getBinder()).group());
-        }
         return List.of();
     }
 
@@ -121,23 +114,10 @@ final class ConfigImport
         return complete.map(binder -> locations(binder, location, profiles)).orElse(List.of());
     }
 
-    private List<Location> locations(Binder binder, ConfigDataLocation location, Profiles profiles) {
-        String path = location.getNonPrefixedValue(PREFIX);
+    private static List<Location> locations(Binder binder, ConfigDataLocation location, Profiles profiles) {
         RosterProperties properties = RosterProperties.of(binder);
-        ConfigName name = name(path, properties.namespace(), properties.group());
-        ConfigImports imports = ImportLifecycle.find(binder);
-        if (properties.enabled() && imports != null) {
-            ConfigName early = name(
-                    path, properties.namespace(), imports.groups().earlyGroup(location.getValue(), properties.group()));
-            Location wanted = new Location(binder, name, location.isOptional());
-            name = imports.groups().choose(name, early, wanted.isOptional, wanted.factory, log);
-        }
-        return locations(binder, name, location.isOptional(), profiles);
-    }
-
-    private static List<Location> locations(Binder binder, ConfigName name, boolean isOptional, Profiles profiles) {
-        RosterProperties properties = RosterProperties.of(binder);
-        List<Location> all = new ArrayList<>(List.of(new Location(binder, name, isOptional)));
+        ConfigName name = name(location.getNonPrefixedValue(PREFIX), properties.namespace(), properties.group());
+        List<Location> all = new ArrayList<>(List.of(new Location(binder, name, location.isOptional())));
         if (properties.config().importProfiles() || properties.config().configServerOrder()) {
             profiles.forEach(profile -> all.add(new Location(binder, ofProfile(name, profile), true)));
         }

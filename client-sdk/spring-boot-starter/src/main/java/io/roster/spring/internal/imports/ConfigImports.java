@@ -4,7 +4,6 @@ package io.roster.spring.internal.imports;
 
 import io.roster.client.ConfigName;
 import io.roster.client.RosterClient;
-import io.roster.client.RosterException;
 import io.roster.spring.RosterConnectionDetails;
 import io.roster.spring.internal.setup.ClientFactory;
 import java.nio.file.Path;
@@ -39,7 +38,6 @@ public final class ConfigImports implements AutoCloseable {
     private final Map<ConfigName, ImportedConfig> imports = new LinkedHashMap<>();
     private final Set<String> skipped = new ConcurrentSkipListSet<>();
     private final Startup startup = new Startup();
-    private final ImportGroups groups = new ImportGroups(this);
     private final LongAdder rejections = new LongAdder();
     private volatile Runnable onDelivery = () -> {};
 
@@ -48,19 +46,6 @@ public final class ConfigImports implements AutoCloseable {
 
     public Startup startup() {
         return startup;
-    }
-
-    ImportGroups groups() {
-        return groups;
-    }
-
-    /** Looks without becoming a listener. False if the configuration cannot be read. */
-    boolean exists(ConfigName name, ClientFactory factory) {
-        try {
-            return client(factory).configs().get(name).isPresent();
-        } catch (RosterException unreadable) {
-            return false;
-        }
     }
 
     /** Returns an import; a new one subscribes in the background. */

@@ -143,14 +143,6 @@ public final class ImportedConfig {
         }
     }
 
-    /** Waits as the first {@link #read} does. Empty if neither a server nor the local cache has responded. */
-    Optional<Delivery> peek() {
-        first.exceptionally(failure -> null).join();
-        synchronized (this) {
-            return Optional.ofNullable(pending == null ? inUse : pending);
-        }
-    }
-
     /** The application imports it by its name, not only as the variant for a profile. */
     synchronized void markNamed() {
         isNamed = true;

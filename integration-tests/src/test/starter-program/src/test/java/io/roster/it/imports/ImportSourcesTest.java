@@ -125,51 +125,18 @@ class ImportSourcesTest extends ReportingTests {
     }
 
     @Test
-    void aProfilesGroupThatLosesAnOptionalImportGetsAWarning(CapturedOutput output) throws IOException {
-        pack("application.yml", "spring.config.import: optional:roster:lost.yaml, optional:roster:nowhere.yaml");
-        pack("application-prod.yml", "roster.group: SHOP", "shop.limit: 5");
-        operator.configs().publish("lost.yaml", "shop.banner: new");
-
-        try (var context = start()) {
-            assertThat(context.getEnvironment().getProperty("shop.banner")).isNull();
-        }
-        assertThat(output)
-                .containsPattern("WARN.*SHOP/lost.yaml does not exist, but .*DEFAULT_GROUP/lost.yaml does.*use-final")
-                .doesNotContain("DEFAULT_GROUP/nowhere.yaml");
-    }
-
-    @Test
-    void aProfilesGroupDoesNotFailARequiredImport(CapturedOutput output, @TempDir Path cache) throws IOException {
-        pack("application.yml", "spring.config.import: roster:kept.yaml, roster:both.yaml", "roster.cache.directory: " + cache);
+    void aProfilesGroupAppliesToImportsThatNameNone() throws IOException {
+        pack("application.yml", "spring.config.import: roster:DEFAULT_GROUP/kept.yaml, roster:both.yaml");
         pack("application-prod.yml", "roster.group: SHOP");
         operator.configs().publish("kept.yaml", "shop.limit: 1");
         operator.configs().publish("both.yaml", "shop.banner: early");
+        assertThatThrownBy(ImportSourcesTest::start).hasMessageContaining("SHOP/both.yaml");
+
         operator.configs().publish(ConfigName.of("SHOP", "both.yaml"), "shop.banner: final");
-
-        try (var context = start("--roster.cache.enabled=true")) {
-            publish("kept.yaml", "shop.limit: 2");
-
-            assertThat(limit(context)).isEqualTo(2);
+        try (var context = start()) {
+            assertThat(limit(context)).isEqualTo(1);
             assertThat(context.getEnvironment().getProperty("shop.banner")).isEqualTo("final");
         }
-        assertThat(output.getAll()).containsOnlyOnce("SHOP/kept.yaml does not exist, but");
-
-        operator.configs().delete(ConfigName.of("kept.yaml"));
-        assertThatThrownBy(ImportSourcesTest::start).hasMessageContaining("SHOP/kept.yaml");
-    }
-
-    @Test
-    void aProfilesDocumentMaySetTheGroupForDiscovery(CapturedOutput output) throws IOException {
-        pack("application.yml", "spring.config.import: roster:needed.yaml, optional:roster:extra.yaml", "---",
-                "{spring.config.activate.on-profile: prod, roster.group: SHOP}");
-        operator.configs().publish("needed.yaml", "shop.limit: 1");
-        operator.configs().publish("extra.yaml", "shop.limit: 5");
-
-        try (var context = start()) {
-            publish("needed.yaml", "shop.limit: 2");
-            assertThat(limit(context)).isEqualTo(2);
-        }
-        assertThat(output).contains("SHOP/needed.yaml does not exist, but", "SHOP/extra.yaml does not exist, but");
     }
 
     @Test
