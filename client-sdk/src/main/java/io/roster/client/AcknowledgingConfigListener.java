@@ -21,8 +21,8 @@ public interface AcknowledgingConfigListener extends ConfigListener {
 
         /**
          * Reports that the application accepts this version, but needs a restart to use some of its properties. A
-         * canary rollout continues, and the local cache saves the version. Without names, or with a server of release
-         * 0.4, this has the effect of {@link #applied}.
+         * canary rollout continues, and the local cache saves the version. Without names, this has the effect of
+         * {@link #applied}.
          *
          * @param properties the names of those properties. Operators see the first ten, so never pass values
          */
@@ -31,8 +31,7 @@ public interface AcknowledgingConfigListener extends ConfigListener {
         }
 
         /**
-         * Reports that the application accepts this version, but does not use all of its values. With a server of
-         * release 0.6 or older, this has the effect of {@link #needsRestart}.
+         * Reports that the application accepts this version, but does not use all of its values.
          *
          * @param unused the properties whose values it does not use, and why
          */

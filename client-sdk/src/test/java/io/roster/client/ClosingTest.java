@@ -62,7 +62,7 @@ final class ClosingTest {
         assertThat(closed).isDone();
         assertThat(server.stream().received)
                 .map(ClientMessage::getBodyCase)
-                .containsExactly(BodyCase.HELLO, BodyCase.DEREGISTER);
+                .containsExactly(BodyCase.HELLO, BodyCase.DEREGISTER, BodyCase.REGISTRATIONS_COMPLETE);
     }
 
     @Test

@@ -194,7 +194,7 @@ final class ConfigReportsTest {
 
         watches.getLast().events().onError(Status.UNAVAILABLE.asException());
         network.advance(1_000);
-        onlyReport(1, "").response().onError(Status.UNIMPLEMENTED.asException());
+        onlyReport(1, "").response().onError(Status.NOT_FOUND.asException());
         network.advance(60_000);
         assertThat(reports).isEmpty();
     }

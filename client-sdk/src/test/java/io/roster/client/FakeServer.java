@@ -48,8 +48,7 @@ final class FakeServer extends RegistryGrpc.RegistryImplBase {
         @Override
         public void onNext(ClientMessage message) {
             received.add(message);
-            boolean isLeft = knowsLeavingClients
-                    && message.getHello().getLeavingServerId().equals(welcome.getServerId());
+            boolean isLeft = message.getHello().getLeavingServerId().equals(welcome.getServerId());
             Reply.Builder reply = isLeft ? refused(Reply.Code.CODE_UNAVAILABLE, "") : answers.apply(message);
             if (reply == null) {
                 return;
@@ -138,9 +137,6 @@ final class FakeServer extends RegistryGrpc.RegistryImplBase {
             .build();
     /** Answers a message; null means that the server does not answer. */
     volatile Function<ClientMessage, Reply.Builder> answers = message -> ok();
-
-    /** False for a server before 0.7. */
-    boolean knowsLeavingClients = true;
 
     /** Whether unary calls are answered with UNAVAILABLE. */
     boolean isUnavailable;

@@ -162,7 +162,7 @@ final class ImplicitSubscriptionTest {
     }
 
     @Test
-    void anOlderServerGetsOnlyLookups() {
+    void aServerThatAcceptsNoneGetsOnlyLookups() {
         choose();
         network.stop("a:1");
         FakeServer older = start("a:1", false);

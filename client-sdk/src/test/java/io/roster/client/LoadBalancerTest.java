@@ -125,10 +125,8 @@ final class LoadBalancerTest {
         assertThat(client.serverStatus().serverId()).isEqualTo("second");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aBusyMemberOfAnyReleaseCanRedirectAClientThatWasGivenOnlyItsAddress(boolean isOld) {
-        first.knowsLeavingClients = !isOld;
+    @Test
+    void aBusyMemberCanRedirectAClientThatWasGivenOnlyItsAddress() {
         network.start("a:1", first);
         network.start("b:1", second);
         RosterClient client = network.client("a:1");

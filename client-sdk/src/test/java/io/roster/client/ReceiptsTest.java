@@ -53,17 +53,6 @@ final class ReceiptsTest {
         assertThat(confirmed()).containsExactly("slow 1");
     }
 
-    @Test
-    void aServerThatNamesNoServiceGetsItsReceiptAtOnce() {
-        network.answer(client.subscribeAsync("slow", event -> {}));
-
-        server.stream()
-                .send(ServerMessage.newBuilder()
-                        .setReceiptRequest(ReceiptRequest.newBuilder().setNumber(1)));
-
-        assertThat(confirmed()).containsExactly(" 1");
-    }
-
     private void request(long number, String service) {
         server.stream()
                 .send(ServerMessage.newBuilder()

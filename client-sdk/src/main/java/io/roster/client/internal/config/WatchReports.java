@@ -108,9 +108,8 @@ final class WatchReports {
                 "cannot report to the server whether {} was applied: {}",
                 sent.getKey().getDataId(),
                 status);
-        Status.Code code = status.getCode();
-        if (code == Status.Code.UNIMPLEMENTED || code == Status.Code.NOT_FOUND) {
-            // The server is older, or the watch has ended.
+        if (status.getCode() == Status.Code.NOT_FOUND) {
+            // The watch has ended.
             onConfirmed(sent);
         } else if (!ended.isDone()) {
             isSending = false;

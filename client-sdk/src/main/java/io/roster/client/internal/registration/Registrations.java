@@ -139,9 +139,7 @@ public final class Registrations {
         session = ready;
         cancelRetry();
         all.values().forEach(registration -> registration.onNewSession(mayHold));
-        unrepeated = ready.welcome().getResumed() && ready.welcome().getSessionNumber() != 0
-                ? new HashSet<>(all.values())
-                : null;
+        unrepeated = ready.welcome().getResumed() ? new HashSet<>(all.values()) : null;
         reconcile(all.values());
     }
 

@@ -265,10 +265,6 @@ public final class Connector implements Session.Owner {
         retry = null;
         learned.endSearch();
         learned.learn(welcome.getServersList(), session.address());
-        if (isGiven(session) && welcome.getServerId().equals(session.hello().getLeavingServerId())) {
-            // A server before 0.7 takes back the client that it has sent away.
-            learned.searchAfter(0);
-        }
         log.info(
                 "{} to {} (server {}, client {})",
                 welcome.getResumed() ? "reconnected" : "connected",

@@ -112,7 +112,7 @@ public final class ImplicitSubscriptions {
         endIf(key -> key.service().equals(service));
     }
 
-    /** An older server would make deregistrations wait for a client that has exited, so they end there. */
+    /** They end at a server that does not accept them, such as an embedded one. */
     void resume(Session ready) {
         session = null;
         rejected.clear();

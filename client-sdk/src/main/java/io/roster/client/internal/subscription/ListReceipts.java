@@ -33,10 +33,7 @@ final class ListReceipts {
 
     void onRequest(ReceiptRequest request) {
         Receipt.Builder receipt = Receipt.newBuilder().setNumber(request.getNumber());
-        if (!request.hasService()) {
-            // A server before 0.7 takes a receipt for all services, so one blocked listener would hold up all of them.
-            session.confirm(receipt);
-        } else if (newest.put(request.getService(), request.getNumber()) == null) {
+        if (newest.put(request.getService(), request.getNumber()) == null) {
             confirmAfterListeners(request.getService());
         } else {
             session.confirm(receipt.setService(request.getService()).setDelayed(true));
