@@ -108,7 +108,9 @@ class PasswordChangeIT {
                 .build();
         opened.push(client);
         CompletableFuture<String> first = new CompletableFuture<>();
-        client.configs().subscribe("secret", config -> first.complete(config.orElseThrow().content()));
+        client.configs()
+                .subscribe(
+                        "secret", config -> first.complete(config.orElseThrow().content()));
         assertThat(first).succeedsWithin(Timeouts.EVENT).isEqualTo("old secret");
 
         fleet.call("Auth/ChangePassword {'user':'orders','oldPassword':'first','newPassword':'second'}");

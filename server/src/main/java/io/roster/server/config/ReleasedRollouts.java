@@ -12,23 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The Raft log is applied with {@link #of}, so its results must never change. Stateless; thread: any.
  */
-public final class ReleasedRollouts {
+final class ReleasedRollouts {
 
     private static final String FINISHED = "finished";
     private static final String STOPPED = "stopped by an operator";
     private static final String SUPERSEDED = "another content was published for all";
 
     private ReleasedRollouts() {}
-
-    /** See {@link Steps#ofGray}. */
-    public static @Nullable Steps stepsIn(String gray) {
-        return Steps.ofGray(gray);
-    }
-
-    /** See {@link Steps#isRolloutName}. */
-    public static boolean isRolloutName(String gray) {
-        return Steps.isRolloutName(gray);
-    }
 
     /** The gray version of a rollout that runs in the old form, or null. */
     static @Nullable GrayVersion running(ConfigEntry entry) {

@@ -10,7 +10,7 @@ import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.Hints;
-import io.roster.server.config.ReleasedRollouts;
+import io.roster.server.config.Steps;
 import java.util.List;
 import java.util.Optional;
 
@@ -97,6 +97,6 @@ record ConfigVersions(ConfigKey key, ConfigHistoryResponse history) {
     }
 
     private static boolean isRollout(Configuration gray) {
-        return gray.getRule().hasPercent() && ReleasedRollouts.isRolloutName(gray.getGray());
+        return gray.getRule().hasPercent() && Steps.isRolloutName(gray.getGray());
     }
 }

@@ -3,7 +3,6 @@
 package io.roster.server.cli.command.config;
 
 import io.roster.proto.v1.Configuration;
-import io.roster.server.config.ReleasedRollouts;
 import io.roster.server.config.Steps;
 
 /** Describes the versions of a configuration for people. Stateless. */
@@ -17,7 +16,7 @@ public final class VersionText {
         if (version.getGray().isEmpty()) {
             return verb;
         }
-        Steps steps = ReleasedRollouts.stepsIn(version.getGray());
+        Steps steps = Steps.ofGray(version.getGray());
         if (steps == null) {
             return "gray version " + version.getGray() + ' ' + verb;
         }
@@ -29,6 +28,6 @@ public final class VersionText {
         if (gray.isEmpty()) {
             return "stable";
         }
-        return ReleasedRollouts.isRolloutName(gray) ? "rollout" : "gray " + gray;
+        return Steps.isRolloutName(gray) ? "rollout" : "gray " + gray;
     }
 }
