@@ -105,6 +105,11 @@ public final class RosterSource implements SourceReader, SourceWriter, ClientRea
         this.load = load;
         this.listener = listener;
         this.server = summary();
+        // All releases before 0.5 report this version. Their lists of registrations show no failed health checks.
+        if (server.getVersion().startsWith("0.1.")) {
+            throw new IOException(
+                    "the source runs Roster 0.4 or older, which is too old for a migration. Upgrade it first");
+        }
         this.configs = new RosterConfigs(link, load, listener);
         this.stream = RegistryGrpc.newStub(link.authenticated()).connect(link.observer(this::onMessage));
         send(ClientMessage.newBuilder()
