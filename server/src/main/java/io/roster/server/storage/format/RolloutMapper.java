@@ -164,8 +164,10 @@ final class RolloutMapper {
         progress.places().forEach(place -> stored.addPlaces(stored(place)));
         progress.participants().forEach(each -> stored.addParticipants(stored(each)));
         for (Rollout.Failure failure : progress.failures()) {
-            StoredFailure.Builder each = stored.addFailuresBuilder()
-                    .setClient(stored(failure.client()))
+            StoredFailure.Builder each = failure.kind() == Rollout.Failure.Kind.STOPPED_EARLY
+                    ? stored.addEarlyStopsBuilder()
+                    : stored.addFailuresBuilder();
+            each.setClient(stored(failure.client()))
                     .setApplication(failure.application())
                     .setInstance(failure.instance())
                     .setKind(failure.kind().name())
@@ -175,7 +177,10 @@ final class RolloutMapper {
             }
         }
         for (Rollout.Exclusion exclusion : progress.exclusions()) {
-            stored.addExclusionsBuilder().setKind(exclusion.kind().name()).setValue(exclusion.value());
+            stored.addExclusionsBuilder()
+                    .setKind(exclusion.kind().name())
+                    .setValue(exclusion.value())
+                    .setOfApplication(exclusion.kind() == Rollout.Exclusion.Kind.APP);
         }
         if (progress.pause() != null) {
             stored.setPause(ConfigMapper.stored(progress.pause()));
