@@ -70,7 +70,7 @@ final class ArchiveReader {
             } else if (count > 2 * ConfigArchive.MAX_ENTRIES || entries.size() == ConfigArchive.MAX_ENTRIES) {
                 throw invalid("too many entries", "at most " + ConfigArchive.MAX_ENTRIES);
             }
-            Work.execute(() -> add(entry.name(), entry.content()));
+            Work.execute(() -> add(entry));
         }
     }
 
@@ -86,8 +86,8 @@ final class ArchiveReader {
         return invalid(String.valueOf(damaged.getMessage()), "a zip file");
     }
 
-    private void add(String path, byte[] content) {
-        String slashed = path.replace('\\', '/');
+    private void add(ZipEntries.Entry entry) {
+        String slashed = entry.name().replace('\\', '/');
         String name = EntryPaths.decoded(slashed.startsWith("./") ? slashed.substring(2) : slashed);
         if (name.length() > MAX_NAME) {
             leaveOut(name, "a name that is too long");
@@ -101,7 +101,9 @@ final class ArchiveReader {
             if (name.endsWith("/.git/HEAD")) {
                 gitFiles.add(name);
             }
-        } else if (entries.put(name, content) != null) {
+        } else if (entry.isLink()) {
+            leaveOut(name, "a symbolic link");
+        } else if (entries.put(name, entry.content()) != null) {
             throw invalid("two entries " + name, "different names");
         }
     }

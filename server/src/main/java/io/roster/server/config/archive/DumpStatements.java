@@ -92,6 +92,14 @@ final class DumpStatements {
                 tokens.setEscapes(List.of("off", "false", "no", "0")
                         .contains(tokens.text().toLowerCase(Locale.ROOT)));
             }
+        } else if (tokens.accept("RESET")) {
+            if (tokens.accept("standard_conforming_strings", "ALL")) {
+                tokens.setEscapes(false);
+            }
+        } else if (tokens.accept("GLOBAL", "PERSIST", "PERSIST_ONLY")) {
+            // Such a mode applies only to later sessions.
+            tokens.accept(".");
+            tokens.accept("sql_mode");
         } else if (tokens.accept("USE")) {
             database = tokens.text();
         } else if (tokens.accept("sql_mode")) {

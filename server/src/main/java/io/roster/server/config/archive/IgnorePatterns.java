@@ -49,7 +49,11 @@ final class IgnorePatterns {
             if (line.startsWith("<<<<<<<")) {
                 throw invalid(", line " + number + " starts a merge conflict", "the patterns of one side");
             }
-            if (line.contains("[") || line.contains("\\") || line.contains("\uFEFF")) {
+            if (line.contains("\uFEFF")) {
+                throw invalid(
+                        ", line " + number + " has an invisible byte order mark", "one only at the start of the file");
+            }
+            if (line.contains("[") || line.contains("\\")) {
                 throw invalid(", line " + number + " is unsupported", "UTF-8 text with names, /, *, ?, ** and !");
             }
             lines.add(line.startsWith("!") ? parse(line.substring(1), Match.INCLUDED) : parse(line, Match.EXCLUDED));

@@ -36,8 +36,9 @@ final class ZipEntries implements Closeable {
     private final ZipFile zip;
     private final Iterator<ZipArchiveEntry> entries;
 
+    /** @param isLink whether it is a symbolic link, whose content is the name of its target */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Entry(String name, byte[] content) {}
+    record Entry(String name, byte[] content, boolean isLink) {}
 
     /** A finalizer would keep the file and its directory through a collection, so many imports could fill the heap. */
     @SuppressWarnings({"deprecation", "removal", "Finalize"}) // The builder makes no subclass.
@@ -117,7 +118,7 @@ final class ZipEntries implements Closeable {
         if (content.length <= maxBytes && crc.getValue() != entry.getCrc()) {
             throw new ZipException(name + " is damaged");
         }
-        return new Entry(name, content);
+        return new Entry(name, content, entry.isUnixSymlink());
     }
 
     @Override

@@ -81,6 +81,8 @@ class DumpDialectTest {
                 "DROP TABLE `users`;",
                 "CREATE TABLE users (a int) ENGINE=InnoDB;",
                 "SET sql_mode = 'NO_BACKSLASH_ESCAPES'; SET sql_mode = '';",
+                "SET GLOBAL sql_mode = 'NO_BACKSLASH_ESCAPES';",
+                "SET NAMES utf8mb4; SET @@GLOBAL.sql_mode = 'NO_BACKSLASH_ESCAPES';",
                 "SET standard_conforming_strings = off;"
             })
     void aBackslashIsAnEscapeAfter(String statement) {
@@ -93,6 +95,8 @@ class DumpDialectTest {
                 POSTGRESQL,
                 "CREATE TABLE \"users\" (\"a\" text COLLATE \"pg_catalog\".\"default\");",
                 "COMMENT ON TABLE users IS 'x';",
+                "SET standard_conforming_strings = off; RESET standard_conforming_strings;",
+                "SET standard_conforming_strings = off; RESET ALL;",
                 "/* Navicat Premium Data Transfer\n Source Server Type    : PostgreSQL\n*/",
                 "SET NAMES 'UTF8'; SET search_path = nacos;",
                 "SET sql_mode = CONCAT(@@sql_mode, ',NO_BACKSLASH_ESCAPES');",

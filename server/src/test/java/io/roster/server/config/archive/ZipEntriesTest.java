@@ -17,6 +17,9 @@ import java.util.List;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.apache.commons.compress.archivers.zip.UnixStat;
+import org.apache.commons.compress.archivers.zip.ZipArchiveEntry;
+import org.apache.commons.compress.archivers.zip.ZipArchiveOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +51,25 @@ class ZipEntriesTest {
         byte[] zip = streamed(true, 4);
         zip[new String(zip, ISO_8859_1).indexOf("PK\1\2") + offset] = value;
         assertThatThrownBy(() -> ConfigArchive.read(zip)).hasMessageContaining(problem);
+    }
+
+    @Test
+    void aSymbolicLinkIsLeftOutAndNamed() throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (ZipArchiveOutputStream zip = new ZipArchiveOutputStream(archive)) {
+            for (String name : List.of("G/a", "G/link")) {
+                ZipArchiveEntry entry = new ZipArchiveEntry(name);
+                entry.setUnixMode(name.equals("G/link") ? UnixStat.LINK_FLAG : UnixStat.FILE_FLAG);
+                zip.putArchiveEntry(entry);
+                zip.write('a');
+                zip.closeArchiveEntry();
+            }
+        }
+
+        ConfigArchive.Content content = ConfigArchive.read(archive.toByteArray());
+
+        assertThat(content.items()).extracting(ConfigArchive.Item::dataId).containsExactly("a");
+        assertThat(content.leftOut()).containsExactly(new ConfigArchive.LeftOut("G/link", "a symbolic link"));
     }
 
     /** That is the budget of a heap of 128 MiB. */

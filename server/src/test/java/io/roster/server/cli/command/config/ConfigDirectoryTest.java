@@ -72,7 +72,7 @@ class ConfigDirectoryTest {
         rejects(write("b copy", "1"), "b copy");
         rejects(write(".rosterignore", "[ab]"), ".rosterignore, line 1");
         rejects(Files.writeString(folder.resolve(".rosterignore"), "a", StandardCharsets.UTF_16LE), "UTF-8");
-        rejects(write(".rosterignore", "\uFEFFb\n\uFEFFc"), ".rosterignore, line 2");
+        rejects(write(".rosterignore", "\uFEFFb\n\uFEFFc"), ".rosterignore, line 2 has an invisible");
         rejects(write("b", "1".repeat(10 << 20)), "too large");
         rejects(Files.writeString(folder.resolve("b"), "é", StandardCharsets.ISO_8859_1), "UTF-8");
         rejects(Files.writeString(folder.resolve("b"), "a=1", StandardCharsets.UTF_16LE), "UTF-8");
