@@ -76,7 +76,8 @@ class SettingsFileTest {
                 "prot=1|unknown key prot (did you mean: port?)",
                 "port=many|port: many (expected: a number",
                 "data-dir=C:\\roster|a single backslash",
-                "data-dir=\u00A0a|the invisible character U+00A0"
+                "data-dir=\u00A0a|the invisible character U+00A0",
+                "node-name=a\u202F|the invisible character U+202F"
             })
     void aMistakeIsNamedWithItsLine(String line, String cause) {
         assertThatThrownBy(() -> read("# first\n" + line, "UTF-8"))

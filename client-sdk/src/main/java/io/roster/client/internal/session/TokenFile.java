@@ -93,7 +93,7 @@ public final class TokenFile implements ClientIdentity {
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
         } catch (CharacterCodingException malformed) {
-            throw new IOException(path + " is not UTF-8 (expected: this file saved as UTF-8)", malformed);
+            throw new IOException(path + " is not UTF-8 text", malformed);
         }
         Matcher content = TOKEN.matcher(text);
         if (bytes.length > MAX_BYTES || !content.matches()) {

@@ -21,14 +21,16 @@ import java.util.regex.Pattern;
 public record PemText(Path path, String text) {
 
     /** As lenient as Netty's reader. The last group is missing if the file ends early. */
-    private static final Pattern BLOCK =
-            Pattern.compile("(?s)-BEGIN\\s([^-\\r\\n]*)-*+(.*?)(?:(-END\\s[^-\\r\\n]*-)|\\z)");
+    private static final Pattern BLOCK = Pattern.compile("(?s)-BEGIN([^-\\r\\n]*)-*+(.*?)(?:(-END[^-\\r\\n]*-)|\\z)");
 
     private static final Pattern ENCRYPTED_KEY =
             Pattern.compile("-BEGIN ENCRYPTED PRIVATE KEY-|Proc-Type: *4, *ENCRYPTED");
 
     /** The certificates in the order of the file; at least one. */
     public X509Certificate[] certificates() throws IOException {
+        if (!blocks("PKCS7").isEmpty()) {
+            throw new IOException(path + " contains PKCS #7 (expected: what openssl pkcs7 -print_certs writes)");
+        }
         List<X509Certificate> certificates = new ArrayList<>();
         for (byte[] der : blocks("CERTIFICATE")) {
             try {
@@ -39,7 +41,7 @@ public record PemText(Path path, String text) {
             }
         }
         if (certificates.isEmpty()) {
-            throw new IOException(path + " contains no certificate (expected: certificates in PEM)");
+            throw new IOException(path + " contains no certificate (expected: certificates in PEM, saved as UTF-8)");
         }
         return certificates.toArray(new X509Certificate[0]);
     }

@@ -12,8 +12,9 @@ import java.nio.file.Path;
 /** Reads the files that settings name. Stateless; thread: any. */
 public final class SettingFiles {
 
-    /** No-break and ideographic spaces, the zero-width space, and a byte order mark inside a text. */
-    private static final CharMatcher INVISIBLE = CharMatcher.anyOf("\u00A0\u3000\u200B\uFEFF");
+    /** White space outside ASCII, the zero-width space, the word joiner, and a byte order mark inside a text. */
+    private static final CharMatcher INVISIBLE =
+            CharMatcher.whitespace().and(CharMatcher.ascii().negate()).or(CharMatcher.anyOf("\u200B\u2060\uFEFF"));
 
     private SettingFiles() {}
 
