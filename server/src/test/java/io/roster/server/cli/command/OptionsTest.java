@@ -12,6 +12,7 @@ import io.roster.server.cli.CommandProcess.Result;
 import io.roster.server.cli.command.OptionWalk.Run;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.fixture.Ports;
+import io.roster.server.fixture.TestCertificates;
 import io.roster.server.security.authentication.ApiToken;
 import io.roster.server.security.authentication.UsersText;
 import io.roster.server.settings.Setting;
@@ -46,7 +47,7 @@ class OptionsTest {
 
     /** For the options that would reject the value 7, or may have it by default. */
     private static final Map<String, String> VALUES = Map.ofEntries(
-            Map.entry("--ca", "empty.pem"),
+            Map.entry("--ca", "ca.pem"),
             Map.entry("--token-file", "unknown.token"),
             Map.entry("--at", "2026-03-01T14:03:12"),
             Map.entry("--for", "7d"),
@@ -86,7 +87,7 @@ class OptionsTest {
                 .start();
         source = server("source").start();
         proxy = new ReplayingProxy(server.port());
-        Files.writeString(folder.resolve("empty.pem"), "");
+        new TestCertificates("Roster tests").certificateIn(folder.resolve("ca.pem"));
         Files.writeString(folder.resolve("unknown.token"), "unknown");
         Files.writeString(Files.createDirectory(folder.resolve("applied")).resolve("applied.yaml"), "a: 1\n");
         Files.writeString(folder.resolve("content.yaml"), "from: file\n");
