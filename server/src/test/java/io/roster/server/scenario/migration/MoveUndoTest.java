@@ -80,7 +80,7 @@ class MoveUndoTest extends Sites {
         eventually(() -> assertThat(show.apply(there)).isEqualTo(after));
         here.roster("migrate", "finish", "--force");
         here.close();
-        Directories.delete(folder.resolve("here/durable"));
+        Directories.loseLog(folder.resolve("here"));
 
         Site wiped = site("here");
         assertThat(wiped.roster("migrate", "writes", since))
