@@ -3,7 +3,9 @@
 package io.roster.it.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.roster.it.fixture.Timeouts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,10 +23,14 @@ class OldSourceIT {
                 TodaysServer server = new TodaysServer(folder.resolve("today"), ReleasedMessagesTest.today())) {
             source.start(ReleasedState.of(release), 1);
 
-            Answer check = server.client()
-                    .call("roster.v1.Move/CheckSourceReadOnly {source:'roster://127.0.0.1:" + source.port(0) + "'}");
+            server.client()
+                    .require("roster.v1.Move/CheckSourceReadOnly {source:'roster://127.0.0.1:" + source.port(0) + "'}");
 
-            assertThat(check.toString()).contains(expected);
+            await().atMost(Timeouts.EVENT)
+                    .untilAsserted(() -> assertThat(server.client()
+                                    .require("roster.v1.Move/GetMove {}")
+                                    .toString())
+                            .contains(expected));
         }
     }
 }
