@@ -52,7 +52,7 @@ class ConnectionTest {
             connection.registry().listServices(ListServicesRequest.getDefaultInstance());
         }
 
-        assertThat(calls).endsWith("/roster.v1.Registry/ListServices");
+        assertThat(calls).containsExactly("/roster.v1.Config/CountListeners", "/roster.v1.Registry/ListServices");
     }
 
     @Test
