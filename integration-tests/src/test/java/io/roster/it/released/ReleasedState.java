@@ -38,8 +38,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * What was recorded of a released state. {@code RecordReleaseIT} makes the folder. Each release keeps its data, and only
- * the newest one also its programs.
+ * What was recorded of a released state. {@code RecordReleaseIT} makes the folder. Each folder has the data of its
+ * release. Only the newest one also has the SDK and the recorded commands.
  *
  * @param folder its name is the version, such as 0.4
  */
@@ -97,7 +97,7 @@ record ReleasedState(Path folder) {
                 .toList();
     }
 
-    /** Tells whether a name of this release's API has been removed on purpose. {@code removed.txt} explains its form. */
+    /** Matches the names of this release's API that {@code removed.txt} lists as removed on purpose. */
     Predicate<String> removedNames() throws IOException {
         Path file = folder.resolve("removed.txt");
         List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Released servers are replaced one after the other, while programs with the released SDK and with today's use them. */
+/** Upgrades released servers while applications use them, with the last release's SDK and with the current one. */
 @Tag("upgrade")
 @Isolated("no call may fail, and a durable change fails if the machine is too busy to write it within 5 s")
 class RollingUpgradeIT {

@@ -23,7 +23,7 @@ public final class SettingFiles {
         return decode(setting, file, read(setting, file, maxBytes, expected), expected);
     }
 
-    /** The same for a content that is read already. */
+    /** Returns the text of a file whose bytes have been read already. */
     public static String decode(String setting, Path file, byte[] content, String expected)
             throws UnusableFileException {
         try {
