@@ -149,12 +149,18 @@ class ConcurrentContentsIT {
         }
     }
 
-    /** The content is six times as large in JSON, and the Raft log has 11 MiB of the direct memory. */
+    /**
+     * The content is six times as large in JSON, which alone exceeds the limit. The 11 MiB of the Raft log count against
+     * it on Java 17, but Netty has a count of its own on Java 25.
+     */
     @Test
     void aServerKeepsRunningAtItsLimitOfDirectMemory(@TempDir Path folder) throws Exception {
-        try (SmallServer server = new SmallServer(SmallServer.users(folder), "-XX:MaxDirectMemorySize=24m");
+        try (SmallServer server = new SmallServer(
+                        SmallServer.users(folder),
+                        "-XX:MaxDirectMemorySize=32m",
+                        "--max-partial-message-bytes=64000000");
                 Decoders clients = new Decoders(server.http())) {
-            ByteString escaped = Filler.repeating("a", "\1", "").of(2_500_000);
+            ByteString escaped = Filler.repeating("a", "\1", "").of(6_000_000);
             assertThat(clients.publish(Decoder.PROTOBUF_OVER_HTTP, "escaped", escaped)
                             .kind())
                     .isEqualTo(Response.Kind.ACCEPTED);

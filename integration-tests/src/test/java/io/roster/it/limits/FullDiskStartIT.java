@@ -144,11 +144,15 @@ class FullDiskStartIT {
                         "the content", () -> assertThat(content(member)).isEqualTo("first"));
                 shortage.cause(member);
             }
-            String leaderName = durableLog(cluster.server(0)).path("leader").asText();
+            // Filling the disks can stall the leader until it steps down. Full disks elect no other, so any member will
+            // do.
             int leader = IntStream.range(0, 3)
-                    .filter(i -> leaderName.endsWith(":" + cluster.clusterPort(i)))
+                    .filter(i -> durableLog(cluster.server(i))
+                            .path("leader")
+                            .asText()
+                            .endsWith(":" + cluster.clusterPort(i)))
                     .findAny()
-                    .orElseThrow();
+                    .orElse(0);
             long term = durableLog(cluster.server(0)).path("term").asLong();
 
             cluster.kill(leader);
