@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Measures the disk of a data directory. Its capacity is the free space together with the files of the durable data
- * and the backups of upgrades, so only other files change it. One thread at a time measures; any thread reads the capacity.
+ * and the backups of upgrades, so only other files change it. They do not change its size. One thread at a time measures;
+ * any thread reads the results.
  */
 final class DataDisk {
 
@@ -40,36 +41,29 @@ final class DataDisk {
     /** Counting the files takes at most one part in this many of the time. */
     private static final int COUNTING_PARTS = 50;
 
-    /** Other files must stay for this long, and up to a minute more, before they cost history. */
-    private static final int PATIENCE_MINUTES = 5;
-
-    /** Some file systems report freed space late. ZFS does so after its next one or two transaction groups of 5 s. */
-    static final int LATE_SECONDS = 10;
-
     /** What {@link UpgradeBackup} and the saved state leave in the data directory. */
     private static final List<String> UPGRADE_BACKUPS =
             List.of(UpgradeBackup.BACKUP, UpgradeBackup.PREVIOUS, "registry.before-upgrade");
 
     private final Path data;
+    private final LongSupplier total;
     private final LongSupplier free;
+
+    /** The highest total so far. A ZFS dataset reports a lower one while other datasets of its pool grow. */
+    private volatile long size;
 
     private volatile long capacity;
 
-    private final RecentPeak ofMinutes = new RecentPeak(PATIENCE_MINUTES);
-    private final RecentPeak ofSeconds = new RecentPeak(LATE_SECONDS);
-
-    private long seconds;
     private long countedAtFree = -STEP_BYTES;
     private long nextCountNs = System.nanoTime();
 
     DataDisk(Path data) {
-        this(data, () -> freeIn(data));
-        // The other files may have come just before the start.
-        ofMinutes.add(data.toFile().getTotalSpace());
+        this(data, () -> data.toFile().getTotalSpace(), () -> freeIn(data));
     }
 
-    DataDisk(Path data, LongSupplier free) {
+    DataDisk(Path data, LongSupplier total, LongSupplier free) {
         this.data = data;
+        this.total = total;
         this.free = free;
     }
 
@@ -89,22 +83,8 @@ final class DataDisk {
     }
 
     DiskCapacity capacities() {
-        return new DiskCapacity(capacity(), ofMinutes.highest());
-    }
-
-    /** Called once a second, by the thread that measures. */
-    void onSecond() {
-        ofSeconds.nextPeriod();
-        if (++seconds % 60 == 0) {
-            ofMinutes.nextPeriod();
-        }
-    }
-
-    /** Counts the files again, and returns by how much the capacity was higher in the last seconds. */
-    long recentlyLost() {
-        capacity = ownBytes() + free.getAsLong();
-        ofSeconds.add(capacity());
-        return ofSeconds.highest() - capacity();
+        // Some file systems report no size.
+        return new DiskCapacity(capacity(), size == 0 ? DiskCapacity.UNKNOWN.size() : size);
     }
 
     private long ownBytes() {
@@ -115,8 +95,10 @@ final class DataDisk {
                         .sum();
     }
 
-    /** Updates the capacity, and returns the free space. */
+    /** Updates the size and the capacity, and returns the free space. */
     long measure(long dataBytes) {
+        long highest = size;
+        size = Math.max(highest, total.getAsLong());
         long before = free.getAsLong();
         long startNs = System.nanoTime();
         if (before > AMPLE_BYTES + 2 * dataBytes * PEAK_COPIES) {
@@ -131,8 +113,6 @@ final class DataDisk {
         } else {
             capacity = Math.max(capacity(), before);
         }
-        ofMinutes.add(capacity());
-        ofSeconds.add(capacity());
         return before;
     }
 

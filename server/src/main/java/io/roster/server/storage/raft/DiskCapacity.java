@@ -3,20 +3,13 @@
 package io.roster.server.storage.raft;
 
 /**
- * The disk space that the durable data of a member has or can still get.
+ * The disk of a member, in bytes.
  *
- * @param recent the most that it was in the last minutes, so that a file which soon goes again costs no history
+ * @param usable what its durable data has or can still get; other files lower it, and it limits publishes
+ * @param size the whole disk, whatever is on it; it limits the history
  */
-public record DiskCapacity(long now, long recent) {
+public record DiskCapacity(long usable, long size) {
 
     /** That of a member which has not reported one. */
     public static final DiskCapacity UNKNOWN = new DiskCapacity(Long.MAX_VALUE, Long.MAX_VALUE);
-
-    public DiskCapacity {
-        recent = Math.max(now, recent);
-    }
-
-    DiskCapacity min(DiskCapacity other) {
-        return new DiskCapacity(Math.min(now, other.now), Math.min(recent, other.recent));
-    }
 }

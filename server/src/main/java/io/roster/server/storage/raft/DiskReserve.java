@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps room on the disk for the next snapshot, and for the changes that bring no content. A publish that would take
- * this room waits until space has been freed, and is rejected if there is none to free. Thread: any; only its lane waits
- * for the disk, and holds this object's monitor meanwhile.
+ * this room waits until space has been freed, and is rejected if there is none to free. It never drops history
+ * that is within its budget. Thread: any; only its lane waits for the disk, and holds this object's monitor meanwhile.
  */
 final class DiskReserve {
 
@@ -45,13 +45,9 @@ final class DiskReserve {
     private static final long TIMEOUT_MS = 30_000;
     private static final long SETTLE_MS = 2_000;
     private static final long POLL_MS = 10;
-    private static final long RECHECK_MS = 100;
 
     /** If the configurations have not changed, a cleanup that has freed too little is repeated after this time. */
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(30);
-
-    /** A round drops nothing if the end of a snapshot has made room for a moment. */
-    private static final int MAX_IDLE_ROUNDS = 3;
 
     private final DataDisk disk;
     private final LogApplier applier;
@@ -72,9 +68,6 @@ final class DiskReserve {
     private volatile @Nullable Lane lane;
 
     private volatile String problem = "";
-
-    /** How much data the disks of a quorum hold. They may report freed space late, too. */
-    private final RecentPeak limitOfQuorum = new RecentPeak(DataDisk.LATE_SECONDS);
 
     private long cleanedRevision = -1;
     private long cleanedNs;
@@ -150,113 +143,67 @@ final class DiskReserve {
 
     /** Begins to free space before publishes must wait, also for those that other members write. */
     synchronized void onSecond() {
-        countSecond();
-        var unused = measure();
+        Room room = cleanUp(DataDisk.reserve(disk.capacity()) / COPIES);
         budget.onSecond();
-        cleanUp(DataDisk.reserve(disk.capacity()) / COPIES);
-        Room room = measure();
-        problem = historyCanYield(room, PUBLISH_BYTES) ? "" : shortage(room, PUBLISH_BYTES);
+        problem = shortage(room, PUBLISH_BYTES);
     }
 
-    /**
-     * Returns why there is no room for these bytes; empty if there is. A snapshot may begin at any time and take space,
-     * so each decision rests on one measurement.
-     */
+    /** Returns why there is no room for these bytes; empty if there is. */
     private synchronized String makeRoom(long bytes) {
-        cleanUp(bytes);
-        Room room = measure();
-        int idleRounds = 0;
-        // The estimate of what a version frees may be too high, so this goes on for as long as it drops something.
-        while (historyCanYield(room, bytes) && idleRounds < MAX_IDLE_ROUNDS) {
-            long missing = bytes - room.here() - disk.recentlyLost() / COPIES;
-            if (missing > 0) {
-                long before = budget.droppable().disk();
-                budget.whileFreeing(missing, () -> cleanUp(bytes));
-                idleRounds = budget.droppable().disk() < before ? 0 : idleRounds + 1;
-            } else if (!awaitSecond(bytes)) {
-                break;
-            }
-            room = measure();
-        }
-        return shortage(room, bytes);
-    }
-
-    /**
-     * Waits for space that has only just gone, because the file system may not have reported yet that it is free. After
-     * {@link DataDisk#LATE_SECONDS} of this, the shortage counts as lasting.
-     *
-     * @return false if the server is stopping
-     */
-    private boolean awaitSecond(long bytes) {
-        try {
-            for (long ms = 0; ms < 1_000; ms += RECHECK_MS) {
-                Threads.sleep(RECHECK_MS, "waiting for disk space");
-                if (fits(bytes)) {
-                    return true;
-                }
-            }
-        } catch (IOException stopping) {
-            return false;
-        }
-        countSecond();
-        return true;
-    }
-
-    private void countSecond() {
-        disk.onSecond();
-        limitOfQuorum.nextPeriod();
-    }
-
-    /** Whether these bytes do not fit, but may without history. A publish that is too large anyway must not erase it. */
-    private boolean historyCanYield(Room room, long bytes) {
-        long missing = bytes - room.here();
-        long history = budget.droppable().disk();
-        if (missing <= 0 || history == 0 || room.ofQuorum() < bytes) {
-            return false;
-        }
-        return missing <= history || dataBytes() - history + bytes <= DataDisk.hardLimit(disk.capacity());
+        return shortage(cleanUp(bytes), bytes);
     }
 
     private String shortage(Room room, long bytes) {
         if (room.here() < bytes) {
             return full("publishes leave room for a snapshot, drains and deletions, and only " + room.free()
-                    + " bytes are free");
+                    + " bytes are free" + historyAdvice());
         }
-        return room.ofQuorum() < bytes ? "the disks of too many other members are full" : "";
+        return room.ofQuorum() < bytes ? "the disks of too many other members are full" + historyAdvice() : "";
+    }
+
+    private String historyAdvice() {
+        long history = budget.allowedDiskBytes();
+        return history == 0
+                ? ""
+                : "; old versions take " + history + " bytes, and a lower config-history-bytes drops them";
     }
 
     private String full(String detail) {
         return "the disk of " + disk.directory() + " is full: " + detail;
     }
 
-    /** Frees space until these bytes fit, with the cheapest step first. */
-    private void cleanUp(long bytes) {
+    /**
+     * Frees space until these bytes fit, with the cheapest step first. Returns the measurement that has ended this,
+     * because a snapshot may begin at any time and take the space for a moment.
+     */
+    private Room cleanUp(long bytes) {
         CommandLog open = commands.lastOpened();
-        if (open == null || fits(bytes)) {
-            return;
+        Room room = measure();
+        if (open == null || room.here() >= bytes) {
+            return room;
         }
         try {
             awaitAdmitted();
             long revision = applier.state().configs().revision();
             if (revision == cleanedRevision && System.nanoTime() - cleanedNs < REPEAT_NS && !budget.isExceeded()) {
-                return;
+                return measure();
             }
             open.dropReplacedFiles();
-            if (!fits(bytes)) {
+            room = measure();
+            if (room.here() < bytes) {
                 dropContents(open);
+                room = measure();
             }
-            if (!fits(bytes)) {
+            if (room.here() < bytes) {
                 cleanedRevision = revision;
                 cleanedNs = System.nanoTime();
                 shortenLog(open);
+                room = measure();
             }
         } catch (IOException failure) {
             log.warn("no space could be freed in {}: {}", disk.directory(), failure.getMessage());
         }
-    }
-
-    private boolean fits(long bytes) {
-        return measure().here() >= bytes;
+        return room;
     }
 
     /** Publishes that are on their way count in full, although a part of them is on the disk already. */
@@ -299,15 +246,12 @@ final class DiskReserve {
 
         CommandLog open = commands.lastOpened();
         List<DiskCapacity> others = open == null ? List.of() : open.otherDiskCapacities();
-        DiskCapacity smallest = others.stream().reduce(disk.capacities(), DiskCapacity::min);
-        long ofOthers = DataDisk.hardLimit(ofQuorum(others)) - serviceBytes();
-        limitOfQuorum.add(ofOthers);
-        // History must give way within seconds where a quorum could no longer write a snapshot.
-        budget.onDiskMeasured(new DiskCapacity(
-                DataDisk.softLimit(smallest.now()) - serviceBytes(),
-                Math.min(limitOfQuorum.highest(), DataDisk.softLimit(smallest.recent()) - serviceBytes())));
+        long smallestSize = others.stream()
+                .mapToLong(DiskCapacity::size)
+                .reduce(disk.capacities().size(), Math::min);
+        budget.onDiskMeasured(DataDisk.softLimit(smallestSize) - serviceBytes());
         long here = (free - unwritten - data - DataDisk.reserve(disk.capacity())) / COPIES;
-        long ofQuorum = ofOthers - budget.kept().disk();
+        long ofQuorum = DataDisk.hardLimit(ofQuorum(others)) - currentBytes() - budget.allowedDiskBytes();
         admissible = done + Math.min(here, ofQuorum);
         long onTheirWay = admitted.get() - done;
         return new Room(free, here - onTheirWay, ofQuorum - onTheirWay);
@@ -316,7 +260,7 @@ final class DiskReserve {
     /** The capacity that enough others have for a quorum with this server. A minority's full disks stop no publish. */
     private static long ofQuorum(List<DiskCapacity> others) {
         return others.stream()
-                .map(DiskCapacity::now)
+                .map(DiskCapacity::usable)
                 .sorted(Comparator.reverseOrder())
                 .limit((others.size() + 1) / 2)
                 .reduce(Long.MAX_VALUE, Math::min);
@@ -324,10 +268,16 @@ final class DiskReserve {
 
     /** The size of the next snapshot, by estimate. */
     private long dataBytes() {
-        OldVersions versions = applier.state().configs().oldVersions();
-        return serviceBytes()
-                + versions.protectedSize().disk()
-                + versions.droppable(true).disk();
+        return currentBytes() + versions().droppable(true).disk();
+    }
+
+    /** The data that no budget drops. */
+    private long currentBytes() {
+        return serviceBytes() + versions().protectedSize().disk();
+    }
+
+    private OldVersions versions() {
+        return applier.state().configs().oldVersions();
     }
 
     private long serviceBytes() {

@@ -15,13 +15,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives the commands of this server their budget for {@link OldVersions}: what the other data leaves of its memory for
- * configurations, and of the smallest disk in the cluster. Thread: any; one at a time calls {@link #onSecond}.
+ * configurations, and of the smallest disk in the cluster. Only the size of that disk counts, so that other files never
+ * cost history. Thread: any; one at a time calls {@link #onSecond}.
  */
 final class HistoryBudget {
 
     private static final Logger log = LoggerFactory.getLogger(HistoryBudget.class);
 
-    /** If other files fill a disk, dropping less than this would gain little, so only a waiting publish does it. */
+    /** If the current versions fill a disk, dropping the last of the history would gain little. */
     private static final long MIN_DISK_BYTES = 4L << 20;
 
     private static final int SHOWN_SECONDS = 3_600;
@@ -31,10 +32,7 @@ final class HistoryBudget {
     private final Supplier<DurableState> state;
 
     /** What the smallest disk has for configurations. */
-    private volatile DiskCapacity disk = DiskCapacity.UNKNOWN;
-
-    /** Lowers the budget while a publish waits for the space of old versions. */
-    private volatile long maxDiskBytes = Long.MAX_VALUE;
+    private volatile long diskBytes = Long.MAX_VALUE;
 
     private volatile String problem = "";
 
@@ -51,48 +49,38 @@ final class HistoryBudget {
         this.state = state;
     }
 
-    void onDiskMeasured(DiskCapacity forConfigs) {
-        disk = forConfigs;
+    void onDiskMeasured(long forConfigs) {
+        diskBytes = forConfigs;
     }
 
-    /** What a command of this server can drop. */
-    HistorySize droppable() {
-        return versions().droppable(true);
-    }
-
-    /** What it cannot. */
-    HistorySize kept() {
-        return versions().protectedSize();
-    }
-
-    /** Runs a task with a budget that frees these bytes, or all that it can. */
-    void whileFreeing(long bytes, Runnable task) {
-        maxDiskBytes = Math.max(0, droppable().disk() - bytes);
-        try {
-            task.run();
-        } finally {
-            maxDiskBytes = Long.MAX_VALUE;
-        }
+    /** The disk space of the old versions that the budget allows. */
+    long allowedDiskBytes() {
+        return Math.min(droppable().disk(), budget().disk());
     }
 
     /** The limits with the budget. */
     HistoryLimits addTo(HistoryLimits limits) {
-        return limits.withBudget(of(disk.recent())).byNamespace(true);
+        return limits.withBudget(budget()).byNamespace(true);
     }
 
     /** Whether any command about configurations would drop versions now. */
     boolean isExceeded() {
-        return droppable().exceeds(of(disk.recent()));
+        return droppable().exceeds(budget());
+    }
+
+    /** What a command of this server can drop. */
+    private HistorySize droppable() {
+        return versions().droppable(true);
     }
 
     private OldVersions versions() {
         return state.get().configs().oldVersions();
     }
 
-    private HistorySize of(long diskBytes) {
-        HistorySize kept = kept();
+    private HistorySize budget() {
+        HistorySize kept = versions().protectedSize();
         long memory = Math.max(0, state.get().configs().memory().max() - kept.memory());
-        long onDisk = Math.min(maxDiskBytes, Math.max(MIN_DISK_BYTES, diskBytes - kept.disk()));
+        long onDisk = Math.max(MIN_DISK_BYTES, diskBytes - kept.disk());
         return configured == null
                 ? new HistorySize(memory, onDisk)
                 : new HistorySize(Math.min(memory, configured.memory()), Math.min(onDisk, configured.disk()));
@@ -123,9 +111,9 @@ final class HistoryBudget {
         }
     }
 
-    /** Other files count at once here, so that an operator can remove them before they cost history. */
+    /** A lower setting or a member with a smaller disk can leave the history beyond its budget. */
     private void warnBeforeDrops() {
-        HistorySize budget = of(disk.now());
+        HistorySize budget = budget();
         HistorySize history = droppable();
         boolean isOver = history.exceeds(budget);
         problem = isOver
@@ -139,7 +127,7 @@ final class HistoryBudget {
     }
 
     private String limit(boolean isMemory) {
-        HistorySize budget = of(disk.now());
+        HistorySize budget = budget();
         if (configured != null
                 && (isMemory ? configured.memory() == budget.memory() : configured.disk() == budget.disk())) {
             return "config-history-bytes";

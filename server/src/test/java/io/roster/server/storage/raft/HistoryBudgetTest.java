@@ -13,23 +13,20 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.HistoryLimits;
+import io.roster.server.config.HistorySize;
 import io.roster.server.core.model.Budget;
 import io.roster.server.fixture.TestNode;
-import io.roster.server.fixture.server.Site;
 import io.roster.server.outcome.Problem;
 import io.roster.server.storage.raft.ratis.RatisLog;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,16 +43,15 @@ class HistoryBudgetTest {
     private static final int MIB = 1 << 20;
 
     private final TestNode node = TestNode.withOneLoop();
-    private final Workers workers = new Workers();
+    private Workers workers = new Workers();
 
     @TempDir
     private Path folder;
 
     private volatile long diskSize = 1L << 40;
-    private volatile Duration delayOfFreedSpace = Duration.ZERO;
-    private final SortedMap<Long, Long> usedAt = new TreeMap<>();
-    private volatile List<Long> otherDisks = List.of();
-    private volatile long recentOtherDisks;
+    private volatile long otherFiles;
+    private volatile List<DiskCapacity> otherDisks = List.of();
+    private HistoryLimits limits = HistoryLimits.DEFAULT;
     private @Nullable DurableStore opened;
     private volatile @Nullable CommandLog log;
 
@@ -84,12 +80,12 @@ class HistoryBudgetTest {
 
     @Test
     void theSmallestDiskLimitsTheHistoryAndThoseOfAQuorumLimitPublishes() throws IOException {
-        otherDisks = List.of(Long.MAX_VALUE, 16L * MIB);
+        otherDisks = List.of(DiskCapacity.UNKNOWN, new DiskCapacity(16L * MIB, 16L * MIB));
         open(MIB, (directory, applier) -> new MemberLog(applier));
         IntStream.range(0, 7).forEach(i -> publish("a", MIB));
         assertThat(versions("a")).isEqualTo(5);
 
-        otherDisks = List.of(8L * MIB, 8L * MIB);
+        otherDisks = Collections.nCopies(2, new DiskCapacity(8L * MIB, 16L * MIB));
         assertThat(problemsAfter(1)).extracting(Problem::kind).contains(Problem.Kind.DISK_SPACE);
         assertThatThrownBy(() -> publish("b", 3)).hasMessageContaining("other members are full");
     }
@@ -97,19 +93,25 @@ class HistoryBudgetTest {
     @Test
     @Tag("server")
     @Tag("gate")
-    void aFullDiskIsFreedWithoutAPublish() throws IOException {
+    void aDiskThatOthersHaveFilledRejectsPublishesUntilAnOperatorLimitsTheHistory() throws IOException {
+        diskSize = 200 * MIB;
         open(MIB, RatisLog::open);
         IntStream.range(0, 20).forEach(i -> publish("a", MIB));
         store().configs().contents().close();
+        Objects.requireNonNull(log).takeSnapshot();
+        Objects.requireNonNull(log).dropReplacedFiles();
+
+        otherFiles = diskSize - used() - 3 * MIB;
+        assertThat(problemsAfter(600)).extracting(Problem::kind).containsExactly(Problem.Kind.DISK_SPACE);
+        assertThatThrownBy(() -> publish("b", 3)).hasMessageContainingAll("is full", "config-history-bytes");
         assertThat(versions("a")).isEqualTo(20);
 
-        Objects.requireNonNull(log).dropReplacedFiles();
-        diskSize = used() + 3 * MIB;
-        assertThat(problemsAfter(300).toString()).contains("nothing was dropped yet");
-        assertThat(versions("a")).as("the other files may go again").isEqualTo(20);
-
-        assertThat(problemsAfter(62)).singleElement().asString().contains("dropped in group G of namespace public");
-        assertThat(used()).isLessThan(diskSize - 10 * MIB);
+        workers.close();
+        store().close();
+        workers = new Workers();
+        limits = limits.withBudget(new HistorySize(2 * MIB, 2 * MIB));
+        open(MIB, RatisLog::open);
+        assertThat(problemsAfter(2)).singleElement().asString().contains("dropped in group G of namespace public");
 
         publish("a", MIB);
         try (ContentStore files = DurableStore.contentsIn(folder)) {
@@ -128,7 +130,7 @@ class HistoryBudgetTest {
         open(MIB, RatisLog::open);
         assertThatThrownBy(() -> IntStream.range(0, 12).forEach(i -> publish("c" + i, MIB)))
                 .hasMessageContaining("is full");
-        diskSize = 9 * MIB;
+        otherFiles = 3 * MIB;
         assertThat(problemsAfter(1)).extracting(Problem::kind).containsExactly(Problem.Kind.DISK_SPACE);
 
         store().execute(new ConfigCommand.Remove(key("c0"), "", ConfigCommand.Condition.NONE, change()))
@@ -142,58 +144,35 @@ class HistoryBudgetTest {
     }
 
     @Test
-    @Tag("server")
-    @Tag("gate")
-    void evenASmallHistoryGivesWayToAPublish() throws IOException {
-        open(MIB, RatisLog::open);
-        IntStream.range(0, 5).forEach(i -> publish("a", MIB));
-        store().configs().contents().close();
-        Objects.requireNonNull(log).takeSnapshot();
-        diskSize = used() + 8 * MIB;
-        problemsAfter(DataDisk.LATE_SECONDS + 2);
-        assertThat(versions("a")).isEqualTo(5);
-
-        publish("b", MIB);
-
-        assertThat(versions("a")).isBetween(2, 4);
-    }
-
-    /** The publish fits once a file of the log is deleted, but the disk reports that only later. */
-    @Test
-    @Tag("server")
-    void spaceThatIsReportedLateCostsNoHistory() throws IOException {
-        diskSize = 200 * MIB;
-        open(MIB, RatisLog::open);
+    void otherFilesOnTheDisksOfOtherMembersCostNoHistory() throws IOException {
+        otherDisks = Collections.nCopies(2, new DiskCapacity(200L * MIB, 200L * MIB));
+        open(MIB, (directory, applier) -> new MemberLog(applier));
         IntStream.range(0, 12).forEach(i -> publish("a", MIB));
-        store().configs().contents().close();
-        Objects.requireNonNull(log).takeSnapshot();
-        problemsAfter(1);
-        delayOfFreedSpace = Duration.ofSeconds(3);
-        Path other = Files.write(folder.resolve("durable/deleted-soon"), new byte[20 * MIB]);
-        diskSize = used() + 8 * MIB;
-        problemsAfter(DataDisk.LATE_SECONDS + 2);
+        DiskCapacity filled = new DiskCapacity(20L * MIB, 200L * MIB);
 
-        Files.delete(other);
-        publish("b", 1_000);
+        otherDisks = List.of(otherDisks.get(0), filled);
+        assertThat(problemsAfter(600)).isEmpty();
+        publish("b", 3);
 
+        otherDisks = List.of(filled, filled);
+        assertThat(problemsAfter(600)).extracting(Problem::kind).containsExactly(Problem.Kind.DISK_SPACE);
+        assertThatThrownBy(() -> publish("b", 3)).hasMessageContaining("other members are full");
+        delete("b");
         assertThat(versions("a")).isEqualTo(12);
     }
 
+    /** A ZFS dataset reports this while other datasets of its pool grow. */
     @Test
-    void theDisksOfAQuorumCostHistoryOnlyIfTheirShortageLasts() throws IOException {
-        otherDisks = List.of(200L * MIB, 200L * MIB);
+    void aDiskThatReportsALowerSizeCostsNoHistory() throws IOException {
+        diskSize = 200 * MIB;
         open(MIB, (directory, applier) -> new MemberLog(applier));
         IntStream.range(0, 12).forEach(i -> publish("a", MIB));
 
-        otherDisks = List.of(20L * MIB, 20L * MIB);
-        recentOtherDisks = 200L * MIB;
-        problemsAfter(2);
+        diskSize = 50 * MIB;
+        assertThat(problemsAfter(600)).isEmpty();
         publish("b", 3);
-        assertThat(versions("a")).isEqualTo(12);
 
-        problemsAfter(DataDisk.LATE_SECONDS);
-        publish("b", 3);
-        assertThat(versions("a")).isLessThan(12);
+        assertThat(versions("a")).isEqualTo(12);
     }
 
     @Test
@@ -226,41 +205,10 @@ class HistoryBudgetTest {
                 .doesNotContain("prod");
     }
 
-    @Test
-    void theBackupsOfUpgradesDoNotLowerTheBudget() throws IOException {
-        diskSize = 64 * MIB;
-        for (String name :
-                List.of("before-upgrade.backup", "before-upgrade.backup.previous", "registry.before-upgrade")) {
-            Files.write(folder.resolve(name), new byte[6 * MIB]);
-        }
-        open(MIB, (directory, applier) -> new MemberLog(applier));
-
-        IntStream.range(0, 10).forEach(i -> publish("a", MIB));
-
-        assertThat(problemsAfter(400)).isEmpty();
-        assertThat(versions("a")).isEqualTo(10);
-    }
-
-    @Test
-    void aFileThatGoesAgainCostsNoHistory() throws IOException {
-        diskSize = 100 * MIB;
-        open(MIB, (directory, applier) -> new MemberLog(applier));
-        IntStream.range(0, 12).forEach(i -> publish("a", MIB));
-        store().configs().contents().close();
-
-        Path other = Files.write(folder.resolve("other"), new byte[55 * MIB]);
-        Site.eventually(() -> assertThat(problemsAfter(1).toString()).contains("nothing was dropped yet"));
-        publish("b", 3);
-        Files.delete(other);
-
-        Site.eventually(() -> assertThat(problemsAfter(1)).isEmpty());
-        assertThat(versions("a")).isEqualTo(12);
-    }
-
-    /** What is in force takes at most 4 MiB, and other files leave at least 28. */
+    /** What is in force takes at most 4 MiB. */
     @Test
     @Tag("server")
-    void noPublishFailsWhileNeighborsPublishAndDeleteAndOtherFilesComeAndGo() throws IOException {
+    void noPublishFailsWhileNeighborsPublishAndDelete() throws IOException {
         Random random = new Random(7);
         diskSize = 48 * MIB;
         open(MIB, RatisLog::open);
@@ -276,7 +224,6 @@ class HistoryBudgetTest {
                 delete(name);
             }
             if (i % 40 == 0) {
-                diskSize = Math.max(used() + 12 * MIB, (28L + random.nextInt(30)) * MIB);
                 problemsAfter(random.nextInt(200));
             }
             assertThat(used()).as("step %d", i).isLessThan(diskSize);
@@ -302,10 +249,10 @@ class HistoryBudgetTest {
 
     private void open(long memory, CommandLog.Opener opener) throws IOException {
         opened = new DurableStore(
-                new DataDisk(folder, () -> diskSize - reportedAsUsed()),
+                new DataDisk(folder, () -> diskSize, () -> diskSize - otherFiles - used()),
                 node.registry(),
                 node.clients(),
-                HistoryLimits.DEFAULT,
+                limits,
                 new Budget("bytes", memory, 0.5, ""),
                 (directory, applier) -> {
                     CommandLog next = opener.open(directory, applier);
@@ -321,14 +268,6 @@ class HistoryBudgetTest {
 
     private DurableStore store() {
         return Objects.requireNonNull(opened);
-    }
-
-    /** Freed space counts as used until the delay of the file system has passed. */
-    private synchronized long reportedAsUsed() {
-        long nowNs = System.nanoTime();
-        usedAt.put(nowNs, used());
-        usedAt.headMap(nowNs - delayOfFreedSpace.toNanos()).clear();
-        return Collections.max(usedAt.values());
     }
 
     private long used() {
@@ -392,9 +331,7 @@ class HistoryBudgetTest {
 
         @Override
         public List<DiskCapacity> otherDiskCapacities() {
-            return otherDisks.stream()
-                    .map(bytes -> new DiskCapacity(bytes, recentOtherDisks))
-                    .toList();
+            return otherDisks;
         }
 
         @Override

@@ -118,8 +118,8 @@ final class GroupCalls implements LogPeers.Handler {
                 CompletableFuture.completedFuture(LogAnswer.newBuilder()
                         .setStatus(election.addTo(group.status(machine.digests()).toBuilder())
                                 .setCommonVersion(copies.commonVersion())
-                                .setDiskCapacity(machine.diskCapacity().now())
-                                .setRecentDiskCapacity(machine.diskCapacity().recent())
+                                .setDiskCapacity(machine.diskCapacity().usable())
+                                .setDiskSize(machine.diskCapacity().size())
                                 .setCannotLead(!withdrawal.reason().isEmpty())
                                 .setAppending(writing.availablePermits() == 0)
                                 .addAllSilent(
