@@ -167,7 +167,8 @@ class ConcurrentContentsIT {
 
             assertThat(clients.read(Decoder.JSON, "escaped").kind()).isEqualTo(Response.Kind.FAILED);
 
-            assertThat(server.errors()).anyMatch(line -> line.contains("direct"));
+            await().atMost(Timeouts.EVENT)
+                    .untilAsserted(() -> assertThat(server.errors()).anyMatch(line -> line.contains("direct")));
             awaitIdle(server.http());
             assertThat(clients.read(Decoder.PROTOBUF, "escaped").kind()).isEqualTo(Response.Kind.ACCEPTED);
             server.http().createData();

@@ -122,7 +122,7 @@ final class SmallServer implements AutoCloseable {
     List<String> errors() {
         return process.output().stream()
                 .filter(line ->
-                        line.contains(" ERROR ") || line.contains("OutOfMemory") || line.contains("out of memory"))
+                        line.contains(" ERROR ") || line.contains("MemoryError") || line.contains("out of memory"))
                 .toList();
     }
 
