@@ -2,13 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring.internal.discovery;
 
-import io.roster.spring.internal.environment.PropertyValues;
 import java.lang.annotation.Annotation;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,11 +22,6 @@ public final class BalancerWarnings implements SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(BalancerWarnings.class);
     private static final String CLOUD = "org.springframework.cloud.";
-    private static final Pattern CONFIGURATIONS =
-            Pattern.compile("spring\\.cloud\\.loadbalancer\\.(clients\\..+\\.)?configurations");
-
-    /** The first is replaced by the starter's supplier, and the second has no cache. */
-    private static final Set<String> WITHOUT_CACHE = Set.of("default", "health-check");
 
     private final ConfigurableApplicationContext context;
     private final AtomicBoolean hasWarnedOfCache = new AtomicBoolean();
@@ -48,23 +39,15 @@ public final class BalancerWarnings implements SmartInitializingSingleton {
                     .ifPresent(user -> log.warn(
                             "{} cannot call services by name, because the application has no load balancer. Add the dependency spring-cloud-starter-loadbalancer, and do not set spring.cloud.loadbalancer.enabled=false.",
                             user));
-        } else if (hasBean("loadbalancer.cache.LoadBalancerCacheManager")) {
-            PropertyValues values = new PropertyValues(context.getEnvironment().getPropertySources());
-            values.names().stream()
-                    .filter(name -> CONFIGURATIONS.matcher(name.toString()).matches())
-                    .filter(name -> !WITHOUT_CACHE.contains(
-                            String.valueOf(values.property(name).value()).toLowerCase(Locale.ROOT)))
-                    .findFirst()
-                    .ifPresent(name -> onCache(name + " turns on"));
         }
     }
 
-    /** Warns once, since the remedy is the same for all services. The cause is the beginning of a sentence. */
-    void onCache(String cause) {
+    /** Warns once, since the remedy is the same for all services. */
+    void onCache(String service) {
         if (!hasWarnedOfCache.getAndSet(true)) {
             log.warn(
-                    "{} Spring's cache of instance lists, so calls keep going to stopped instances until it expires. Set spring.cloud.loadbalancer.cache.enabled=false; Roster's lists are in memory already.",
-                    cause);
+                    "the supplier of {} uses Spring's cache of instance lists, so calls keep going to stopped instances until it expires. Set spring.cloud.loadbalancer.cache.enabled=false; Roster's lists are in memory already.",
+                    service);
         }
     }
 

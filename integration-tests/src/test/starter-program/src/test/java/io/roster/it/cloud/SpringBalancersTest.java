@@ -3,7 +3,11 @@
 package io.roster.it.cloud;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import java.util.stream.Stream;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -11,6 +15,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.loadbalancer.core.RoundRobinLoadBalancer;
 import io.roster.junit.RosterExtension;
 import io.roster.client.RosterClient;
+import io.roster.client.ServiceName;
 import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.cloud.loadbalancer.core.RetryAwareServiceInstanceListSupplier;
 import org.springframework.web.client.RestClient;
@@ -141,18 +146,42 @@ class SpringBalancersTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "configurations=zone-preference, true, true",
-        "clients.orders.configurations=weighted, true, true",
-        "configurations=zone-preference, false, false",
-        "configurations=default, true, false"
-    })
-    void aPredefinedConfigurationWithTheCacheGetsAWarningAtStartup(
-            String property, boolean hasCache, boolean isWarned, CapturedOutput output) {
-        start(BALANCER + property, BALANCER + "cache.enabled=" + hasCache).close();
+    /** The ports that the supplier has for a call, once the application knows that the instance at port 1 has left. */
+    private static List<Integer> portsAfterAStop(ConfigurableApplicationContext context) {
+        choose(balancer(context, "orders"));
+        ServiceInstanceListSupplier supplier =
+                context.getBean(LoadBalancerClientFactory.class).getInstance("orders", ServiceInstanceListSupplier.class);
 
-        assertThat(output.getAll().contains(CACHE_WARNING)).isEqualTo(isWarned);
+        context.getBean(RosterClient.class).deregisterInstance(ServiceName.of("orders"), Instance.builder("127.0.0.1", 1).build());
+        DiscoveryClient discovery = context.getBean(DiscoveryClient.class);
+        await().atMost(Duration.ofMinutes(1)).until(() -> discovery.getInstances("orders").size() == 1);
+
+        return supplier.get(new DefaultRequest<>()).blockFirst().stream().map(ServiceInstance::getPort).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "configurations=default",
+        "configurations=zone-preference",
+        "configurations=weighted",
+        "configurations=same-instance-preference",
+        "configurations=request-based-sticky-session",
+        "clients.orders.configurations=weighted"
+    })
+    void aPredefinedConfigurationForgetsAStoppedInstanceAtOnce(String property, CapturedOutput output) {
+        try (var context = start(BALANCER + property)) {
+            assertThat(portsAfterAStop(context)).containsOnly(2);
+        }
+        assertThat(output).doesNotContain(CACHE_WARNING, "LoadBalancerCacheManager not available");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cache.enabled=true, true", "cache.ttl=1h, true", "cache.enabled=false, false"})
+    void aCacheThatTheApplicationHasSetStaysAsItIs(String property, boolean isCached, CapturedOutput output) {
+        try (var context = start(BALANCER + "configurations=zone-preference", BALANCER + property)) {
+            assertThat(portsAfterAStop(context).contains(1)).isEqualTo(isCached);
+        }
+        assertThat(output.getAll().contains(CACHE_WARNING)).isEqualTo(isCached);
     }
 
     @Test
