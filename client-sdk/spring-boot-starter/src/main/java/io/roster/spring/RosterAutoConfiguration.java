@@ -9,6 +9,7 @@ import io.roster.spring.internal.imports.ConfigImports;
 import io.roster.spring.internal.refresh.BoundBeans;
 import io.roster.spring.internal.refresh.CheckedRefresh;
 import io.roster.spring.internal.refresh.Rebinder;
+import io.roster.spring.internal.refresh.Refresher;
 import io.roster.spring.internal.registration.OwnDescription;
 import io.roster.spring.internal.registration.OwnInstance;
 import io.roster.spring.internal.report.ConfigWatcher;
@@ -182,17 +183,24 @@ public final class RosterAutoConfiguration {
         }
     }
 
-    /** The status is never DOWN: without a server the application uses its last lists, and a restart would not help. */
+    /**
+     * The status is never DOWN. Without a server the application uses its last lists, and a restart would not help. A
+     * version that destroys a bean reaches all instances together, so a probe would remove them all.
+     */
     private static String health(ServerStatus status) {
         return status.state() == ServerStatus.State.CONNECTED ? "UP" : "UNKNOWN";
     }
 
-    private static Map<String, String> details(ServerStatus status, ObjectProvider<ConfigImports> imports) {
+    private static Map<String, String> details(
+            ServerStatus status, ObjectProvider<ConfigImports> imports, ObjectProvider<Refresher> refresher) {
         Map<String, String> details = new TreeMap<>(Map.of("server", String.valueOf(status.address())));
         if (status.state() != ServerStatus.State.CONNECTED) {
             details.put("error", String.valueOf(status.lastError()));
         }
         imports.ifAvailable(all -> details.putAll(all.problems()));
+        refresher.stream()
+                .flatMap(each -> each.destroyed().problem().stream())
+                .forEach(problem -> details.put("destroyedBeans", problem));
         return details;
     }
 
@@ -202,11 +210,11 @@ public final class RosterAutoConfiguration {
 
         @Bean
         org.springframework.boot.actuate.health.HealthIndicator rosterHealthIndicator(
-                RosterClient client, ObjectProvider<ConfigImports> imports) {
+                RosterClient client, ObjectProvider<ConfigImports> imports, ObjectProvider<Refresher> refresher) {
             return () -> {
                 ServerStatus status = client.serverStatus();
                 return org.springframework.boot.actuate.health.Health.status(health(status))
-                        .withDetails(details(status, imports))
+                        .withDetails(details(status, imports, refresher))
                         .build();
             };
         }
@@ -218,11 +226,11 @@ public final class RosterAutoConfiguration {
 
         @Bean
         org.springframework.boot.health.contributor.HealthIndicator rosterHealthIndicator(
-                RosterClient client, ObjectProvider<ConfigImports> imports) {
+                RosterClient client, ObjectProvider<ConfigImports> imports, ObjectProvider<Refresher> refresher) {
             return () -> {
                 ServerStatus status = client.serverStatus();
                 return org.springframework.boot.health.contributor.Health.status(health(status))
-                        .withDetails(details(status, imports))
+                        .withDetails(details(status, imports, refresher))
                         .build();
             };
         }

@@ -33,8 +33,14 @@ public final class BoundBeans implements BeanPostProcessor, PriorityOrdered, Con
     /** The names of the beans that could not be rebound with their former values either. */
     private final Set<String> skipped = ConcurrentHashMap.newKeySet();
 
+    private final DestroyedBeans destroyed = new DestroyedBeans();
+
     public BoundBeans(ConfigurableApplicationContext context) {
         this.context = context;
+    }
+
+    DestroyedBeans destroyed() {
+        return destroyed;
     }
 
     @Nullable
@@ -111,6 +117,10 @@ public final class BoundBeans implements BeanPostProcessor, PriorityOrdered, Con
     @Override
     public Object postProcessAfterInitialization(Object instance, String name) {
         Optional.ofNullable(of(instance)).ifPresent(BoundBean::onInitialized);
+        // Each use of a bean in the refresh scope tries to create it. For a singleton, the instance may be a copy.
+        if (!originals.containsKey(name)) {
+            destroyed.onRebuilt(name);
+        }
         return instance;
     }
 

@@ -28,7 +28,8 @@ import org.springframework.core.env.PropertySource;
 /**
  * Spring Cloud's refresh, whole or not at all. The new values are checked before a bean gets them. If the refresh fails
  * all the same, a second one brings the former values back. What fails in that one too is no verdict on the new values,
- * so they are applied without it. One thread at a time, which holds {@link #lock}.
+ * so they are applied without it. But a refresh that leaves a singleton destroyed fails, so that a rollout does not
+ * destroy it in all instances. One thread at a time, which holds {@link #lock}.
  */
 public final class CheckedRefresh implements Refresher {
 
@@ -82,6 +83,11 @@ public final class CheckedRefresh implements Refresher {
         Set<ConfigurationPropertyName> all = new HashSet<>(bound.leftovers());
         all.addAll(unconfirmed);
         return all;
+    }
+
+    @Override
+    public DestroyedBeans destroyed() {
+        return bound.destroyed();
     }
 
     /** The refresh on the calling thread, which may be any. */
@@ -140,13 +146,15 @@ public final class CheckedRefresh implements Refresher {
             try {
                 started.undo();
             } catch (RuntimeException | LinkageError second) {
-                if (started.hasReachedBeans() && origin(second).equals(origin(failure))) {
+                if (started.hasReachedBeans()
+                        && !started.hasDestroyedBean()
+                        && origin(second).equals(origin(failure))) {
                     applyDespite(failure, started, imports);
                     return true;
                 }
                 failure.addSuppressed(second);
             }
-            if (started.hasSkippedFailedBean()) {
+            if (started.hasSkippedFailedBean() && !started.hasDestroyedBean()) {
                 return false;
             }
             throw failure;

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
 import org.springframework.cloud.context.properties.ConfigurationPropertiesBeans;
@@ -119,15 +120,28 @@ public final class Rebinder extends ConfigurationPropertiesRebinder {
         }
     }
 
-    private synchronized void bindInPlace(ApplicationContext owner, ConfigurationPropertiesBean bean, Refresh refresh) {
+    private synchronized void bindInPlace(
+            ConfigurableApplicationContext owner, ConfigurationPropertiesBean bean, Refresh refresh) {
         Object instance = bean.getInstance();
         BoundBean state = bound.of(instance);
         if (state != null && refresh.keepsRunning(bean)) {
             state.withoutLifecycle(() -> owner.getBean(ConfigurationPropertiesBindingPostProcessor.class)
                     .postProcessBeforeInitialization(instance, bean.getName()));
         } else {
-            owner.getAutowireCapableBeanFactory().destroyBean(instance);
-            owner.getAutowireCapableBeanFactory().initializeBean(instance, bean.getName());
+            rebuild(owner.getBeanFactory(), bean);
         }
+    }
+
+    private void rebuild(ConfigurableListableBeanFactory factory, ConfigurationPropertiesBean bean) {
+        factory.destroyBean(bean.getInstance());
+        try {
+            factory.initializeBean(bean.getInstance(), bean.getName());
+        } catch (RuntimeException | LinkageError failure) {
+            if (PropertiesBeans.hasDestroyMethod(factory, bean)) {
+                bound.destroyed().add(bean.getName(), PropertiesBeans.names(bean));
+            }
+            throw failure;
+        }
+        bound.destroyed().onRebuilt(bean.getName());
     }
 }

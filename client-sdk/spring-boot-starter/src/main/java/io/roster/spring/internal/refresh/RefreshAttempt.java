@@ -82,6 +82,11 @@ final class RefreshAttempt implements Rebinder.Refresh {
         return failed != null && bound.isSkipped(failed);
     }
 
+    /** Whether a properties singleton has stayed destroyed, although {@link #undo} has given it its former values. */
+    boolean hasDestroyedBean() {
+        return touched.stream().anyMatch(bound.destroyed()::includes);
+    }
+
     /** Throws the first failure. */
     void run() {
         try {
@@ -203,9 +208,20 @@ final class RefreshAttempt implements Rebinder.Refresh {
         for (String name : factory.getBeanDefinitionNames()) {
             if (BindingChecks.isRefreshScoped(factory, name)
                     && !factory.getBeanDefinition(name).isLazyInit()) {
-                factory.getBean(name);
+                createScopedBean(name);
             }
         }
         GatewayRoutes.check(context);
+    }
+
+    private void createScopedBean(String name) {
+        try {
+            context.getBean(name);
+        } catch (RuntimeException | LinkageError failure) {
+            if (isUndoing) {
+                bound.destroyed().add(name, Set.of());
+            }
+            throw failure;
+        }
     }
 }

@@ -32,4 +32,7 @@ public interface Refresher {
 
     /** The keys for which a bean may have an earlier version's value, because it could not be given the new one. */
     Set<ConfigurationPropertyName> leftovers();
+
+    /** Any thread may call it, also during a refresh. */
+    DestroyedBeans destroyed();
 }

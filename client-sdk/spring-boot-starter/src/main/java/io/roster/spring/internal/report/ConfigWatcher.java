@@ -140,11 +140,18 @@ public final class ConfigWatcher implements ImportWatcher, AutoCloseable {
             Throwable logged = imports.hasSeenSecrets() ? new IllegalArgumentException(reason) : unusable;
             imported.use(former);
             imports.all().stream().filter(each -> !formerImports.contains(each)).forEach(imports::remove);
-            imported.reject(next, reason);
+            Optional<String> damage = Optional.ofNullable(refresh)
+                    .flatMap(each -> each.destroyed().problem());
+            imported.reject(next, damage.map(text -> text + "; " + reason).orElse(reason));
+            if (damage.isPresent()) {
+                // After a rollback, the report must still ask for the restart.
+                unused.find().forEach(ImportedConfig::setUnused);
+            }
             log.error(
-                    "rejected revision {} of {}; the application keeps its previous values",
+                    "rejected revision {} of {}; {}",
                     revision,
                     imported,
+                    damage.orElse("the application keeps its previous values"),
                     logged);
             return false;
         }

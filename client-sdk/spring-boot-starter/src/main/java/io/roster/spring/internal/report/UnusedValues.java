@@ -81,6 +81,8 @@ final class UnusedValues {
         Map<ImportedConfig, Map<String, String>> contents = new HashMap<>();
         imports.all().forEach(each -> contents.put(each, values(each, each.inUse())));
         Predicate<ConfigurationPropertyName> isOutdated = outdated(now, contents);
+        Set<ConfigurationPropertyName> ofDestroyedBeans =
+                refresher == null ? Set.of() : refresher.destroyed().keys();
         Map<ImportedConfig, UnusedProperties> reports = new HashMap<>();
         contents.forEach((imported, values) -> {
             Set<String> needRestart = leftovers(imported, values.keySet());
@@ -89,6 +91,9 @@ final class UnusedValues {
                     .filter(key -> whole(key).equals(NESTED_IMPORTS)
                             || now.overriding(PropertyValues.name(key), imported::owns)
                                     .isEmpty())
+                    .forEach(needRestart::add);
+            values.keySet().stream()
+                    .filter(key -> PropertyValues.covers(ofDestroyedBeans, PropertyValues.name(key)))
                     .forEach(needRestart::add);
             Set<String> changed = changedKeys(values(imported, imported.stable()), values);
             boolean isInherited = !needRestart.isEmpty() && Collections.disjoint(wholes(needRestart), wholes(changed));
