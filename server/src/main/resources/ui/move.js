@@ -90,6 +90,9 @@ function Held() {
     if (!result.resolved?.length) throw new Error(result.failures?.[id] ?? result.problem);
     await reload();
   };
+  const keeping = (row) => (row.codedSubject?.code === 'SOURCE_USERS'
+    ? t('The user stays in Roster, and is not copied back.')
+    : t('The value is copied back to the side that lost it.'));
   const effect = (row) => (row.direction === 'DIRECTION_TO_SOURCE' ? t('The value is deleted in the source registry.') : t('The value here is deleted, or replaced with the older one.'));
   if (!held?.changes?.length) return html`<${Failure} error=${error} />`;
   return html`<section class="card"><h2>${t('Held changes')} (${count(held.total)})</h2><${Failure} error=${error} />
@@ -98,7 +101,7 @@ function Held() {
       truncated=${held.total > held.changes.length} empty="" columns=${[
       [t('Target'), (row) => `${fromServer(row.subject, row.codedSubject)}, ${fromServer(row.part, row.codedPart)}`],
       [t('Reason'), (row) => heldReasons()[row.reason]],
-      [t('Decision'), (row) => html`<${Action} namespace=${null} question=${t('The value is copied back to the side that lost it.')} run=${resolve(row.id, 'DECISION_KEEP')}>${t('Keep value')}<//>
+      [t('Decision'), (row) => html`<${Action} namespace=${null} question=${keeping(row)} run=${resolve(row.id, 'DECISION_KEEP')}>${t('Keep value')}<//>
         <${Action} namespace=${null} question=${effect(row)} run=${resolve(row.id, 'DECISION_ACCEPT')}>${t('Accept change')}<//>`],
     ]} /></section>`;
 }

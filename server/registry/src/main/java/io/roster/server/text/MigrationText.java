@@ -11,7 +11,7 @@ public enum MigrationText implements Template {
     FURTHER_INSTANCES("further instances"),
     SOURCE_USERS("users"),
     LOGIN_TOKENS("login tokens"),
-    NAMESPACES_AND_USERS("namespaces and users"),
+    NAMESPACES("namespaces"),
     PART_NAME("name or description"),
     PART_SETTINGS("settings"),
     PART_CLUSTER("settings of cluster {0}"),
@@ -38,11 +38,15 @@ public enum MigrationText implements Template {
     PARENT_MISSING_THERE("its parent {0} is not copied, so it does not inherit from it in the source"),
     SIDES_CONFLICT("both registries have it, with different {0}"),
     SELECTOR_IGNORED("Roster stores its selector, but gives each client all instances"),
+    SELECTOR_NOT_COPIED("its label selector is not copied, because Roster gives each client all instances. This blocks"
+            + " the cut-over. Set the selector to none in the source, and use zone-aware routing if you need it"),
     COPY_UNCHECKED("Roster does not check its health, because its address is not in --checked-networks"),
     MIXED_KINDS("its instances are persistent in one registry and ephemeral in the other; Nacos allows only one kind"),
     LISTED_AS_EPHEMERAL("a server of Nacos lists its persistent instances as ephemeral, which can happen after a"
             + " restart. Roster copies them as persistent"),
     GRAY_UNSUPPORTED("the source does not support gray version {0}"),
+    GRAY_NOT_COPIED("gray version {0} is not copied, because the source does not return it. This blocks the cut-over."
+            + " Delete it in the source, or create it in Roster with the same name"),
     CANNOT_BE_SENT("{0} of them cannot be redirected; to cut them over, change their DNS name or address server"),
     AI_REGISTRY("the AI registry (MCP, A2A)"),
     LOCKS("distributed locks"),
@@ -64,9 +68,12 @@ public enum MigrationText implements Template {
     USER_ONLY_HERE("it can log in to Roster, but the source does not have it. If it was deleted there, delete it with"
             + " roster user delete"),
     MORE_GRANTS_HERE("it has grants in Roster that the source does not give it: {0}"),
+    WIDER_ROLE("it allows more in Roster than in the source, so it is not given to copied users. This blocks the"
+            + " cut-over. Remove these grants from it in Roster, or add them in the source: {0}"),
+    WIDER_USER("it may do more in Roster than in the source. This blocks the cut-over. Remove these grants or"
+            + " their roles from it in Roster, or add them in the source: {0}"),
     ANONYMOUS_ONLY_HERE("the source requires a login, but the entry anonymous in Roster's users file admits clients"
             + " without one"),
-    USERS_UNREADABLE("users cannot be read"),
     NOT_COMPARED("it has not been compared yet"),
     CHANGE_UNCONFIRMED("{0}: its change in the source is not confirmed yet"),
     COPY_HERE_FAILED("{0} cannot be copied to Roster"),

@@ -393,11 +393,16 @@ final class NacosClients implements ClientReader {
 
     @Override
     public List<String> notes() {
-        List<String> notes = new ArrayList<>(List.of(
-                configs.hasGray()
-                        ? "it cannot list gray versions that select clients by tag, so only those that select"
-                                + " by IP address are copied"
-                        : "it fails to read its gray versions, so none is copied"));
+        List<String> notes = new ArrayList<>();
+        notes.add(
+                configs.logsGrays()
+                        ? "only its history shows gray versions that select clients by tag, so Roster misses those"
+                                + " that are older than the history"
+                        : "it cannot list gray versions that select clients by tag, so check yourself that it has"
+                                + " none; they are not copied");
+        if (!configs.hasGray()) {
+            notes.add("it fails to read its gray versions, so none is copied");
+        }
         if (http.api() == 1) {
             notes.add("it cannot list or redirect its clients; to cut them over, change their DNS name or"
                     + " address server");

@@ -21,6 +21,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.config.GrayRule;
+import io.roster.server.config.Steps;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.migration.source.ConfigReader;
 import io.roster.server.migration.source.ConfigReader.Trace;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -83,6 +85,10 @@ final class NacosConfigs implements ConfigReader {
     private final Cache<Row, Times> times =
             CacheBuilder.newBuilder().maximumSize(MAX_ROWS).build();
 
+    /** The names of gray versions that were looked up, by the entries of the history. */
+    private final Cache<Entry, String> grayNames =
+            CacheBuilder.newBuilder().maximumSize(MAX_ROWS).build();
+
     /** By tenant. */
     private final Map<String, Listed> listed = new ConcurrentHashMap<>();
 
@@ -101,6 +107,9 @@ final class NacosConfigs implements ConfigReader {
 
     /** A configuration in one tenant. */
     private record Row(ConfigKey key, String tenant) {}
+
+    /** One change in the history. A restored database uses an ID again. */
+    private record Entry(String id, long atMs) {}
 
     NacosConfigs(NacosHttp http, NacosLink.Pool links, SourceReader.Listener listener) {
         this.http = http;
@@ -349,6 +358,42 @@ final class NacosConfigs implements ConfigReader {
     @Override
     public boolean knows(String gray, GrayRule rule) {
         return hasGray() && gray.equals(GrayRule.BETA) && rule.kind() == GrayRule.Kind.ADDRESS;
+    }
+
+    /** Whether the history has the changes of gray versions. Nothing else shows those that select clients by tag. */
+    boolean logsGrays() {
+        return !http.isBefore(2, 5, 0);
+    }
+
+    @Override
+    public Set<String> unreadableGrays(ConfigKey key) throws IOException {
+        Set<String> existing = new TreeSet<>();
+        for (Row row : logsGrays() ? homes(key) : List.<Row>of()) {
+            Set<String> seen = new HashSet<>();
+            for (JsonNode change : Iterables.filter(latestChanges(row), NacosConfigs::isGray)) {
+                String name = grayName(row, change);
+                if (seen.add(name) && !text(change, "opType").startsWith("D")) {
+                    existing.add(name);
+                }
+            }
+        }
+        existing.removeIf(
+                name -> name.isEmpty() || Steps.isRolloutName(name) || (name.equals(GrayRule.BETA) && hasGray()));
+        return existing;
+    }
+
+    /** Nacos 3 has it only in the details of a change. */
+    private String grayName(Row row, JsonNode change) throws IOException {
+        if (change.has("grayName")) {
+            return text(change, "grayName");
+        }
+        Entry entry = new Entry(text(change, "id"), change(change).atMs());
+        String name = grayNames.getIfPresent(entry);
+        if (name == null) {
+            name = text(details(row, change), "grayName");
+            grayNames.put(entry, name);
+        }
+        return name;
     }
 
     /** See {@link SourceWriter#write}. */

@@ -111,6 +111,11 @@ public final class NacosSource extends NacosRequests {
     }
 
     @Override
+    public boolean appliesSelectors() {
+        return true;
+    }
+
+    @Override
     public boolean keepsOverrides() {
         return !version.startsWith("1.");
     }

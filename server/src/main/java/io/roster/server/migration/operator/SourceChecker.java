@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.operator;
 
+import com.google.common.base.Predicates;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -36,6 +37,7 @@ import io.roster.server.migration.source.ServerReader;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceConnector;
 import io.roster.server.migration.source.SourceReader;
+import io.roster.server.migration.sync.AccountSync;
 import io.roster.server.migration.sync.ConfigSync;
 import io.roster.server.migration.sync.NamespaceSync;
 import io.roster.server.migration.sync.ServerComparison;
@@ -363,15 +365,19 @@ public final class SourceChecker {
             });
         }
 
-        private void checkSettings(ServiceName service, ServiceSettings there) {
+        private void checkSettings(ServiceName service, ServiceSettings listed) {
             Sentence subject = CommonText.SERVICE.of(service);
             ServiceSettings here = MetadataView.settings(registry.settings(service));
+            ServiceSettings there = ServiceSync.withSelectorOf(here, listed, source.reader());
             check(
                     MigrationText.PART_OF.of(subject, MigrationText.PART_SETTINGS),
                     () -> ServiceSync.command(registry.limits(), service, here, there));
             compare(subject, MigrationText.PART_SETTINGS.of(), ServiceSync.digest(here), ServiceSync.digest(there));
-            if (!there.selector().isEmpty()) {
-                add(Kind.KIND_DIFFERENCE, subject, MigrationText.SELECTOR_IGNORED.of());
+            if (!listed.selector().isEmpty()) {
+                MigrationText text = source.reader().appliesSelectors()
+                        ? MigrationText.SELECTOR_NOT_COPIED
+                        : MigrationText.SELECTOR_IGNORED;
+                add(Kind.KIND_DIFFERENCE, subject, text.of());
             }
             there.clusters().forEach((name, cluster) -> {
                 check(
@@ -432,7 +438,13 @@ public final class SourceChecker {
                     new TreeSet<>(Sets.union(keys, localConfigs.keys(namespace).collect(Collectors.toSet())))) {
                 Sentence subject = CommonText.CONFIGURATION.of(key);
                 Map<String, ConfigReader.Version> ours = localConfigs.versions(localConfigs.find(key));
-                ours.forEach((gray, here) -> {
+                Set<String> unreadable = Set.of();
+                if (keys.contains(key)
+                        && check(subject, () -> ConfigSync.check(registry.limits(), key))
+                        && check(subject, () -> localConfigs.checkNewName(key))) {
+                    unreadable = checkConfig(configs, key, ours, counts);
+                }
+                Maps.filterKeys(ours, Predicates.not(unreadable::contains)).forEach((gray, here) -> {
                     if (here.rule() != null && !configs.knows(gray, here.rule())) {
                         add(Kind.KIND_DIFFERENCE, subject, MigrationText.GRAY_UNSUPPORTED.of(gray));
                     } else if (!keys.contains(key)) {
@@ -441,15 +453,11 @@ public final class SourceChecker {
                                 () -> new SealedValueChecker(localConfigs, key, gray).checkCopyThere(here, null));
                     }
                 });
-                if (keys.contains(key)
-                        && check(subject, () -> ConfigSync.check(registry.limits(), key))
-                        && check(subject, () -> localConfigs.checkNewName(key))) {
-                    checkConfig(configs, key, ours, counts);
-                }
             }
         }
 
-        private void checkConfig(
+        /** Returns the names of its gray versions that cannot be read. */
+        private Set<String> checkConfig(
                 ConfigReader configs,
                 ConfigKey key,
                 Map<String, ConfigReader.Version> ours,
@@ -478,6 +486,10 @@ public final class SourceChecker {
                             ConfigSync.digest(there));
                 });
                 counts.setVersions(counts.getVersions() + configs.countVersions(key));
+                Set<String> unreadable = configs.unreadableGrays(key);
+                Sets.difference(unreadable, ours.keySet())
+                        .forEach(gray -> add(Kind.KIND_DIFFERENCE, subject, MigrationText.GRAY_NOT_COPIED.of(gray)));
+                return unreadable;
             } catch (RegistryException refusal) {
                 add(
                         refusal.code() == RegistryException.Code.PERMISSION_DENIED
@@ -485,6 +497,7 @@ public final class SourceChecker {
                                 : Kind.KIND_DIFFERENCE,
                         subject,
                         MigrationText.NOT_COPIED.of(refusal.sentence()));
+                return Set.of();
             }
         }
 
@@ -549,8 +562,9 @@ public final class SourceChecker {
                                 Kind.KIND_DIFFERENCE,
                                 CommonText.ROLE.of(role),
                                 MigrationText.PERMISSION_NOT_COPIED.of(permission)));
-                WiderRights.find(users, access.editor().accounts())
-                        .forEach((subject, text) -> add(Kind.KIND_NOTE, subject, text));
+                WiderRights wider = new WiderRights(users, access.editor(), Set.of());
+                wider.differences().forEach((subject, text) -> add(Kind.KIND_DIFFERENCE, subject, text));
+                wider.notes().forEach((subject, text) -> add(Kind.KIND_NOTE, subject, text));
                 for (Account user : users.accounts()) {
                     Account present = access.editor().accounts().find(user.name());
                     if (present != null && present.secret().equals(user.secret())) {
@@ -559,7 +573,7 @@ public final class SourceChecker {
                     }
                     CharSequence objection = present != null
                             ? ErrorText.EXISTS_ALREADY.of(user.name())
-                            : NamespaceSync.objection(access.editor(), user);
+                            : AccountSync.objection(access.editor(), user);
                     if (objection == null) {
                         result.setUsers(result.getUsers() + 1);
                     } else {

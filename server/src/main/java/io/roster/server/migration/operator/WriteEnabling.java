@@ -80,7 +80,8 @@ public final class WriteEnabling {
             plan.setReadOnly(false)
                     .setSource(next.getSource())
                     .getCheckBuilder()
-                    .setUsers(users);
+                    .setUsers(users)
+                    .setUsersUnknown(access.getUsersUnknown());
             if (!access.getUsersUnknown()) {
                 plan.getCheckBuilder().clearFindings().addAllFindings(SourceChecker.lastingNotes(access));
             }

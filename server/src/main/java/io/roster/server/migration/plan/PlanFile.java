@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.plan;
 
+import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.proto.cluster.v1.AccountCopies;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.SavedMove;
 import io.roster.server.files.AtomicFiles;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -50,11 +53,10 @@ public record PlanFile(Path path) {
             throw new IOException(path + " has format version " + saved.getFormatVersion() + " (expected: at most "
                     + FORMAT_VERSION + "). Start the newer version of Roster that wrote it");
         }
-        return saved.toBuilder()
-                .clearChecksum()
-                .clearFormatVersion()
-                .setPlan(unwrap(saved.getPlan()))
-                .build();
+        SavedMove.Builder read =
+                saved.toBuilder().clearChecksum().clearFormatVersion().setPlan(unwrap(saved.getPlan()));
+        separateAccounts(read);
+        return read.build();
     }
 
     private static boolean isIntact(SavedMove saved, byte[] bytes) {
@@ -70,6 +72,19 @@ public record PlanFile(Path path) {
         return plan.hasWrapped()
                 ? plan.getWrapped().toBuilder().setVersion(plan.getVersion()).build()
                 : plan;
+    }
+
+    /** Old files have the digests of copied users and roles among the agreed values. */
+    private static void separateAccounts(SavedMove.Builder saved) {
+        Map<String, Long> accounts = Map.copyOf(
+                Maps.filterKeys(saved.getAgreedMap(), key -> key.startsWith("user ") || key.startsWith("role ")));
+        if (!accounts.isEmpty()) {
+            accounts.keySet().forEach(saved::removeAgreed);
+            saved.setCopiedAccounts(AccountCopies.newBuilder()
+                    .setPlanId(saved.getPlan().getId())
+                    .setVersion(1)
+                    .putAllDigests(accounts));
+        }
     }
 
     private IOException unusable(String problem) {

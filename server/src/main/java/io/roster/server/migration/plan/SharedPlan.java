@@ -4,6 +4,7 @@ package io.roster.server.migration.plan;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.proto.cluster.v1.AccountCopies;
 import io.roster.proto.cluster.v1.MoveAnswer;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MoveQuestion;
@@ -51,6 +52,7 @@ public final class SharedPlan {
     private final Function<MoveQuestion, MoveAnswer.Builder> own;
     private final Runnable onChange;
     private final PlanTimes times;
+    private final CopiedAccounts copied = new CopiedAccounts();
 
     private volatile MovePlan plan = MovePlan.getDefaultInstance();
     private volatile WorkAssignment assignment = WorkAssignment.ALONE;
@@ -150,6 +152,19 @@ public final class SharedPlan {
         return agreed;
     }
 
+    /** The digests of the users and roles that this migration has copied, by their subjects. */
+    public Map<String, Long> copiedAccounts() {
+        return copied.of(plan.getId()).getDigestsMap();
+    }
+
+    /** Replaces {@link #copiedAccounts}, and saves them. The other servers get them with their next question. */
+    public synchronized void recordCopiedAccounts(String id, Map<String, Long> digests) {
+        if (id.equals(plan.getId()) && !digests.equals(copiedAccounts())) {
+            copied.replace(id, digests, members.wallClockMs());
+            save();
+        }
+    }
+
     /** Whether Roster had all data of the source when a server last reached it. */
     public boolean hadAllData() {
         return verdictVersion() % 2 == 1;
@@ -196,6 +211,7 @@ public final class SharedPlan {
         if (isNewer(saved.getPlan())) {
             times.onPlan(saved.getPlan());
             plan = saved.getPlan();
+            copied.accept(plan.getId(), saved.getCopiedAccounts());
             // In a cluster, other servers have gone on meanwhile.
             agreed = new SyncedDigests(members.equals(Members.NONE) ? saved.getAgreedMap() : Map.of());
             updateJournal();
@@ -298,6 +314,10 @@ public final class SharedPlan {
         if (isRunning && verdictVersion() > 0) {
             builder.setVerdict(verdict);
         }
+        AccountCopies accounts = copied.of(plan.getId());
+        if (isRunning && accounts.getVersion() > 0) {
+            builder.setCopiedAccounts(accounts);
+        }
         SavedMove next = builder.setJoinedMs(joinedMs)
                 .setPlan(isRunning ? plan : ended)
                 .putAllAgreed(values)
@@ -318,7 +338,9 @@ public final class SharedPlan {
     /** The answers of all servers that know this question, this one's first. */
     public List<MoveAnswer> ask(MoveQuestion.Builder question) {
         MovePlan asked = plan;
-        question.setVersion(asked.getVersion()).setVerdict(verdict);
+        question.setVersion(asked.getVersion())
+                .setVerdict(verdict)
+                .setCopiedAccountsVersion(copied.of(asked.getId()).getVersion());
         if (sharedVersion != asked.getVersion()) {
             question.setPlan(asked);
         }
@@ -336,6 +358,11 @@ public final class SharedPlan {
         });
         answers.values().stream().filter(MoveAnswer::hasPlan).forEach(answer -> accept(answer.getPlan()));
         answers.values().forEach(answer -> acceptVerdict(answer.getVerdict()));
+        for (MoveAnswer answer : answers.values()) {
+            if (copied.accept(plan.getId(), answer.getCopiedAccounts())) {
+                save();
+            }
+        }
         sharedVersion = answers.values().stream().allMatch(answer -> answer.getVersion() == asked.getVersion())
                 ? asked.getVersion()
                 : 0;
@@ -374,6 +401,10 @@ public final class SharedPlan {
         MovePlan known = plan;
         MoveAnswer.Builder answer = own.apply(question).setVersion(known.getVersion());
         answer.setJournal(journal.report()).setVerdict(verdict);
+        AccountCopies accounts = copied.of(known.getId());
+        if (question.hasCopiedAccountsVersion() && accounts.getVersion() > question.getCopiedAccountsVersion()) {
+            answer.setCopiedAccounts(accounts);
+        }
         return (known.getVersion() != question.getVersion() && known.getVersion() != 0 ? answer.setPlan(known) : answer)
                 .build();
     }

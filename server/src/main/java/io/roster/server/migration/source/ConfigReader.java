@@ -50,6 +50,11 @@ public interface ConfigReader {
     /** Whether {@link #read} would return a gray version with this name and rule. */
     boolean knows(String gray, GrayRule rule);
 
+    /** The names of the gray versions that are known to exist, but that {@link #read} leaves out. Call it after that. */
+    default Set<String> unreadableGrays(ConfigKey key) throws IOException {
+        return Set.of();
+    }
+
     /** Looks for a content in the history. Null if the source keeps no history of this gray version. */
     @Nullable
     Trace trace(ConfigKey key, String gray, String content) throws IOException;

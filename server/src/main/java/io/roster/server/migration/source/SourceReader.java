@@ -80,6 +80,11 @@ public interface SourceReader extends AutoCloseable {
         return true;
     }
 
+    /** Whether the label selector of a service narrows the lists of its consumers. Roster applies none. */
+    default boolean appliesSelectors() {
+        return false;
+    }
+
     /** Whether it is known to have only one server, so that each request sees the one before it. */
     default boolean isStandalone() {
         return false;

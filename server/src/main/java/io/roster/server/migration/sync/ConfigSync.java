@@ -128,6 +128,9 @@ public final class ConfigSync extends SyncItem {
         boolean hasUnknownVersion = !Sets.union(ours.keySet(), view.changes().keySet())
                 .containsAll(Sets.filter(theirs.keySet(), gray -> !Steps.isRolloutName(gray)));
         List<Sentence> differences = new ArrayList<>();
+        Set<String> unreadable = theirs.isEmpty() ? Set.of() : configs.unreadableGrays(key);
+        Sets.difference(unreadable, ours.keySet())
+                .forEach(gray -> differences.add(MigrationText.GRAY_NOT_COPIED.of(gray)));
         for (String gray : all) {
             Version here = ours.get(gray);
             Version there = theirs.get(gray);
@@ -136,6 +139,11 @@ public final class ConfigSync extends SyncItem {
                 if (here != null || there != null) {
                     differences.add(MigrationText.ROLLOUT_NOT_COPIED.of(gray));
                 }
+                settle(view.changes().get(gray));
+                continue;
+            }
+            if (unreadable.contains(gray)) {
+                // An operator has created it again here. The two cannot be compared.
                 settle(view.changes().get(gray));
                 continue;
             }

@@ -9,6 +9,7 @@ import io.roster.server.admin.api.Sentences;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,20 @@ final class HeldChangeSet {
                 .forEach(each -> log.warn("{}, {}", each.getSubject(), describe(each)));
         all = List.copyOf(found);
         begin(null);
+    }
+
+    /** @param digest of the value's name, and of what both sides have */
+    static HeldChange change(
+            long digest, Sentence subject, Sentence part, HeldChange.Direction direction, HeldChange.Reason reason) {
+        return HeldChange.newBuilder()
+                .setId(HexFormat.of().toHexDigits(digest))
+                .setSubject(subject.shown().text())
+                .setCodedSubject(Sentences.encode(subject.shown()))
+                .setPart(part.shown().text())
+                .setCodedPart(Sentences.encode(part.shown()))
+                .setDirection(direction)
+                .setReason(reason)
+                .build();
     }
 
     static Sentence describe(HeldChange change) {

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.sync;
 
-import com.google.common.collect.ImmutableMultimap;
-import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.server.core.command.DurableCommand;
@@ -14,17 +12,9 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.migration.journal.ChangeSubjects;
 import io.roster.server.migration.journal.SubjectData;
-import io.roster.server.migration.local.Blocking;
 import io.roster.server.migration.local.LocalNamespaces;
 import io.roster.server.migration.plan.SyncedDigests;
-import io.roster.server.migration.source.ClientReader;
 import io.roster.server.migration.source.Source;
-import io.roster.server.outcome.RegistryException;
-import io.roster.server.security.AccessControl;
-import io.roster.server.security.authentication.Account;
-import io.roster.server.security.authentication.AccountEditor;
-import io.roster.server.security.authentication.UserRole;
-import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
@@ -35,33 +25,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Creates each namespace on both sides, and copies users and roles from the source. It removes none of them. */
+/** Creates each namespace on both sides. It removes none of them. */
 public final class NamespaceSync extends SyncItem {
+    /** Chooses the server that works on this item and on {@link AccountSync}. All releases must use the same. */
     static final String KEY = "namespaces and users";
 
     private static final long PERIOD_MS = 10_000;
 
     private final Registry registry;
     private final LocalNamespaces localNamespaces;
-    private final AccessControl access;
-
-    /** The source's users and roles when they were last copied; null before that. */
-    private volatile ClientReader.@Nullable Users users;
 
     NamespaceSync(
-            Synchronizer synchronizer,
-            Registry registry,
-            LocalNamespaces localNamespaces,
-            AccessControl access,
-            ChangeJournal journal) {
+            Synchronizer synchronizer, Registry registry, LocalNamespaces localNamespaces, ChangeJournal journal) {
         super(synchronizer, journal, synchronizer.otherThreads());
         this.registry = registry;
         this.localNamespaces = localNamespaces;
-        this.access = access;
     }
 
     @Override
@@ -71,7 +52,7 @@ public final class NamespaceSync extends SyncItem {
 
     @Override
     Sentence subject() {
-        return MigrationText.NAMESPACES_AND_USERS.of();
+        return MigrationText.NAMESPACES.of();
     }
 
     @Override
@@ -98,21 +79,7 @@ public final class NamespaceSync extends SyncItem {
                         .ifPresent(text -> differences.add(CommonText.DETAIL.of(name(here.id()), text)));
             }
         }
-        if (access.isOn() && synchronizer.plan().getCheck().getUsers() > 0) {
-            attempt(
-                    MigrationText.USERS_UNREADABLE.of(),
-                    differences,
-                    () -> copyUsers(source.reader().clients().users(), differences));
-        }
         return differences;
-    }
-
-    /** Compares Roster's present accounts, so that a note ends when an operator acts on it after the source has stopped. */
-    Multimap<Sentence, Sentence> widerRights() {
-        ClientReader.Users theirs = users;
-        return theirs == null || !synchronizer.owns(KEY)
-                ? ImmutableMultimap.of()
-                : WiderRights.find(theirs, access.editor().accounts());
     }
 
     /** Describes a parent that a copy lacks. Parents are not copied, because they widen what users may read. */
@@ -175,7 +142,7 @@ public final class NamespaceSync extends SyncItem {
         agreed.set(name(id).text(), SyncedDigests.ABSENT);
     }
 
-    /** Its English text is also a stored key of {@link SyncedDigests}, as with roles and users. */
+    /** Its English text is also a stored key of {@link SyncedDigests}. */
     private static Sentence name(String id) {
         return CommonText.NAMESPACE.of(id);
     }
@@ -184,53 +151,5 @@ public final class NamespaceSync extends SyncItem {
         return namespace == null
                 ? SyncedDigests.ABSENT
                 : SyncedDigests.digest(namespace.name(), namespace.description());
-    }
-
-    /** A user or a role that exists here stays as it is. Its copy follows the source. */
-    private void copyUsers(ClientReader.Users theirs, List<Sentence> differences) throws IOException {
-        AccountEditor editor = access.editor();
-        for (UserRole role : theirs.roles()) {
-            copy(
-                    CommonText.ROLE.of(role.name()),
-                    SyncedDigests.digest(role.grants()),
-                    editor.accounts().role(role.name()) != null,
-                    differences,
-                    () -> Blocking.await(editor.editRole(role.name(), former -> role.grants())));
-        }
-        Set<String> names =
-                access.principals().stream().map(PrincipalView::name).collect(Collectors.toSet());
-        for (Account user : theirs.accounts()) {
-            if (objection(editor, user) == null) {
-                copy(
-                        CommonText.USER.of(user.name()),
-                        SyncedDigests.digest(user.secret(), user.roles()),
-                        names.contains(user.name()),
-                        differences,
-                        () -> Blocking.await(editor.copyUser(user)));
-            }
-        }
-        users = theirs;
-    }
-
-    private void copy(Sentence what, long theirs, boolean isHere, List<Sentence> differences, Write write)
-            throws IOException {
-        // After each loss of data, the copies are made again. A digest is odd.
-        long digest = theirs + 2L * journal.losses();
-        long copied = synchronizer.agreed().get(what.text());
-        if (copied != digest
-                && (copied != SyncedDigests.ABSENT || !isHere)
-                && attempt(MigrationText.COPY_HERE_FAILED.of(what), differences, write)) {
-            synchronizer.agreed().set(what.text(), digest);
-        }
-    }
-
-    /** Why a user cannot be copied; null if it can. */
-    public static @Nullable String objection(AccountEditor editor, Account user) {
-        try {
-            editor.checkCopy(user);
-            return null;
-        } catch (RegistryException refusal) {
-            return refusal.text();
-        }
     }
 }

@@ -202,11 +202,17 @@ public final class ServiceSync extends SyncItem {
                             SubjectData.SETTINGS,
                             MigrationText.ITS_SETTINGS.of(),
                             here,
-                            there)
+                            withSelectorOf(here, there, source.reader()))
                     .run(
                             value -> localServices.copy(
                                     command(registry.limits(), service, here, Objects.requireNonNull(value))),
-                            value -> source.writer().configure(service, Objects.requireNonNull(value))));
+                            value -> source.writer()
+                                    .configure(
+                                            service,
+                                            withSelectorOf(there, Objects.requireNonNull(value), source.reader()))));
+            if (source.reader().appliesSelectors() && !there.selector().isEmpty()) {
+                differences.add(MigrationText.SELECTOR_NOT_COPIED.of());
+            }
         } else if (digest(here) != SyncedDigests.ABSENT) {
             // Nacos forgets an empty service with its settings.
             present.add(SubjectData.SETTINGS);
@@ -239,6 +245,11 @@ public final class ServiceSync extends SyncItem {
     private void vacate(String part) {
         vacant.add(part);
         synchronizer.agreed().set(id(part), SyncedDigests.ABSENT);
+    }
+
+    /** Settings as they go to one side. A selector that only the source would apply is copied in neither direction. */
+    public static ServiceSettings withSelectorOf(ServiceSettings side, ServiceSettings settings, SourceReader source) {
+        return source.appliesSelectors() ? settings.declaredWith(settings.declared(), side.selector()) : settings;
     }
 
     /** Throws why this server would refuse the settings. */

@@ -127,6 +127,7 @@ public final class Synchronizer implements SourceReader.Listener {
     private final Lane servers;
     private final Lane timers;
     private final NamespaceSync namespaces;
+    private final AccountSync accounts;
     private final ReplicaOwners clients;
     private final FinalComparison finalComparison = new FinalComparison(this);
     private final AtomicInteger sourceLosses = new AtomicInteger();
@@ -184,7 +185,8 @@ public final class Synchronizer implements SourceReader.Listener {
         this.timers = workers.open(POLLING);
         this.clients = localClients.newReplicaOwners(origin, nowMs());
         this.connection = new SourceConnection(() -> connector.open(plan, load, this), this::nowMs, this::onConnected);
-        this.namespaces = new NamespaceSync(this, registry, localNamespaces, access, journal);
+        this.namespaces = new NamespaceSync(this, registry, localNamespaces, journal);
+        this.accounts = new AccountSync(this, shared, access, journal);
     }
 
     void start() {
@@ -211,7 +213,7 @@ public final class Synchronizer implements SourceReader.Listener {
                 services.values().stream().map(each -> each.durable),
                 services.values().stream().map(each -> each.servers),
                 configs.values().stream(),
-                Stream.of(namespaces));
+                Stream.of(namespaces, accounts));
     }
 
     private void onConnected() {
@@ -427,8 +429,9 @@ public final class Synchronizer implements SourceReader.Listener {
         });
         configs.values().forEach(report::addConfig);
         report.addDifferences(namespaces);
+        report.addDifferences(accounts);
         sourceServers().warnings().forEach(each -> report.addNote(MigrationText.SOURCE_SERVERS.of(), each));
-        namespaces.widerRights().forEach(report::addNote);
+        accounts.notes().forEach(report::addNote);
         UsageRead used = usage;
         MoveStatus.Builder status =
                 report.status().setLoad(load.numbers().setSubscriptions(source() == null ? 0 : services.size()));

@@ -8,7 +8,6 @@ import io.roster.proto.v1.HeldChange;
 import io.roster.proto.v1.HeldChange.Direction;
 import io.roster.proto.v1.HeldChange.Reason;
 import io.roster.proto.v1.ResolveHeldChangesRequest.Decision;
-import io.roster.server.admin.api.Sentences;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.migration.plan.SyncedDigests;
 import io.roster.server.text.MigrationText;
@@ -16,7 +15,6 @@ import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -199,15 +197,12 @@ public final class ValueMerge<V> {
 
     /** Changes neither side, unless the operator has decided about exactly these two values. */
     private void hold(Direction direction, Reason reason, Writer<V> toHere, Writer<V> toThere) throws IOException {
-        HeldChange held = HeldChange.newBuilder()
-                .setId(HexFormat.of().toHexDigits(SyncedDigests.digest(id, kind.digest(here), kind.digest(there))))
-                .setSubject(item.subject().shown().text())
-                .setCodedSubject(Sentences.encode(item.subject().shown()))
-                .setPart(what.shown().text())
-                .setCodedPart(Sentences.encode(what.shown()))
-                .setDirection(direction)
-                .setReason(reason)
-                .build();
+        HeldChange held = HeldChangeSet.change(
+                SyncedDigests.digest(id, kind.digest(here), kind.digest(there)),
+                item.subject(),
+                what,
+                direction,
+                reason);
         HeldChangeSet.Resolution resolution = item.holds.resolutionOf(held);
         if (resolution != null) {
             boolean oursWins =

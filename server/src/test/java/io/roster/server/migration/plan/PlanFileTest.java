@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,20 @@ class PlanFileTest {
 
         assertThat(file.read().getPlan())
                 .isEqualTo(readOnly.toBuilder().setVersion(8).build());
+    }
+
+    @Test
+    void theCopiedAccountsOfAnOldFileAreAmongItsAgreedValues() throws IOException {
+        file.write(SAVED.toBuilder()
+                .putAgreed("user bob", 3)
+                .putAgreed("role team", 5)
+                .build());
+
+        SavedMove read = file.read();
+
+        assertThat(read.getAgreedMap()).containsOnlyKeys("a");
+        assertThat(read.getCopiedAccounts().getPlanId()).isEqualTo("plan");
+        assertThat(read.getCopiedAccounts().getDigestsMap()).isEqualTo(Map.of("user bob", 3L, "role team", 5L));
     }
 
     private void assertRejected(byte[] bytes) throws IOException {

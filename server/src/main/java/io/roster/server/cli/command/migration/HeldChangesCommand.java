@@ -28,7 +28,8 @@ public final class HeldChangesCommand extends ServerCommand {
     @Option(
             names = "--keep",
             paramLabel = "ID",
-            description = "Copy the value back to the registry that lost it. Takes a listed ID, or all.")
+            description =
+                    "Copy the value back to the registry that lost it. A user only stays in Roster. Takes a listed ID, or all.")
     private @Nullable String keep;
 
     @Option(
