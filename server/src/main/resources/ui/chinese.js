@@ -673,6 +673,7 @@ export const chinese = {
     '目标从 {0} 继承此配置，复制后将不再继承。',
   'The type becomes {0}.': '类型将变为 {0}。',
   'The value here is deleted, or replaced with the older one.': '本方的值将被删除，或替换为较旧的值。',
+  'The user stays in Roster, and is not copied back.': '该用户保留在 Roster 中，不会复制回源注册中心。',
   'The value is copied back to the side that lost it.': '该值将复制回丢失它的一方。',
   'The value is deleted in the source registry.': '将在源注册中心删除该值。',
   'There are none.': '没有。',

@@ -33,6 +33,7 @@
  * 0.6    registry.removed has the removals since the snapshot     RemovalFile
  * 0.8    registry.pollers is empty                                PollerFile
  * 0.9    move.plan wraps a read-only plan in a failed check       PlanFile
+ * 0.9    move.plan has copied accounts among the agreed values    PlanFile
  * </pre>
  *
  * <p>The first two forms remain in the replicated state, because later entries of an old log build on them, and because
