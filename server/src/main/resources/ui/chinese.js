@@ -549,8 +549,6 @@ export const chinese = {
     '以下服务的部分消费者将得到不健康的实例，或得不到实例：{0}',
   'Nothing can be imported, because some configurations already exist. Choose to skip or replace them.':
     '部分配置已存在，因此无法导入。请选择跳过或替换它们。',
-  'Someone else has changed the override: {0}. Close the dialog and check it.':
-    '其他人已修改覆盖值：{0}。请关闭对话框并检查。',
   'Someone else has changed this from "{0}" to "{1}".': '其他人已将此项从“{0}”改为“{1}”。',
   'Sorting and filtering cover only the {1} {1|row|rows} in part {0} of this list.':
     '排序和筛选仅作用于此列表第 {0} 部分的 {1} 行。',
@@ -638,7 +636,8 @@ export const chinese = {
   'The history does not have this revision. It keeps up to 100 versions for up to 30 days.':
     '历史中没有此修订号。历史最多保留 100 个版本，最长 30 天。',
   'The history has no earlier version to compare it with.': '历史中没有可供比较的更早版本。',
-  'The instance is no longer registered.': '该实例已不在注册表中。',
+  'The drain has ended, but the application has disabled the instance. To override that, close the dialog and choose Enable again.':
+    '摘流已结束，但应用禁用了该实例。如需覆盖，请关闭对话框并再次选择“启用”。',
   'The list at an earlier time': '某一时刻的列表',
   'The list has not changed since {0}.': '自 {0} 以来列表没有变化。',
   'The list may be incomplete: a server reports at most {0} for all namespaces.':
@@ -654,7 +653,7 @@ export const chinese = {
     '该用户已打开的流将被关闭，其登录令牌将被拒绝。持有密码的人仍可重新登录。',
   'Revoke logins': '撤销登录',
   'The password is changed. Log in with it.': '密码已修改，请用新密码登录。',
-  'The registered values apply again.': '注册时的值将重新生效。',
+  'The registered values apply again. Drains stay.': '注册时的值将重新生效。摘流保持不变。',
   'Registry snapshots are failing': '注册表快照失败',
   'The rule for {0} is saved.': '{0} 的规则已保存。',
   'The running rollout ends.': '进行中的金丝雀发布将结束。',

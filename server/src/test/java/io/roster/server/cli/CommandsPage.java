@@ -69,7 +69,7 @@ final class CommandsPage {
         |---|---|---|---|
         | is about one item, such as `service get` or `config put` | that namespace | that namespace | `public` |
         | lists items, such as `service list`, `config list` or `search` | that namespace | that namespace | all namespaces |
-        | drains or undrains a host, zone or application | that namespace | all namespaces | all namespaces |
+        | drains or undrains a host, zone or application | that namespace | that namespace; rejected if it would reach another | all namespaces |
 
         `-A` covers all namespaces even if `ROSTER_NAMESPACE` is set. It cannot be combined with `-n`, and a command about one
         item rejects it.
