@@ -146,14 +146,17 @@ record LeaseCalls(
                 || found.size() != Math.max(1, fields.services().names().size());
     }
 
-    /** Two changes within a millisecond have the same timestamp, and their registrations may arrive in either order. */
+    /**
+     * Two changes within a millisecond have the same timestamp, and their registrations may arrive in either order. The
+     * removal of an override may also leave a status that the client has not reported, as Spinnaker's does.
+     */
     private static boolean hasOtherStatus(Registration registration, Exchange heartbeat) {
         EurekaState state = EurekaRegistrations.fields(registration).state();
         String status = heartbeat.parameters().text("status", "");
         return !status.isEmpty()
                 && state.override() == null
                 && state.changedAtMs() == changedAtMs(heartbeat)
-                && state.reported() != EurekaStatus.of(status);
+                && state.status() != EurekaStatus.of(status);
     }
 
     /** Whether the user of a request may renew this instance, and it is registered. */

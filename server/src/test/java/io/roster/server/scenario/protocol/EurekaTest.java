@@ -265,6 +265,22 @@ class EurekaTest extends Sites {
     }
 
     @Test
+    void aClientReportsItsStatusAgainWhenTheRemovalOfAnOverrideLeavesAnother() {
+        String heartbeat = "PUT /apps/ORDERS/a?lastDirtyTimestamp=1000&status=UP";
+        eureka.register(instance("orders", "a", 1));
+        assertThat(eureka.status("PUT /apps/ORDERS/a/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
+
+        assertThat(eureka.status("DELETE /apps/ORDERS/a/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
+
+        assertThat(eureka.status(heartbeat)).isEqualTo(404);
+        eureka.register(instance("orders", "a", 1));
+        assertThat(eureka.status(heartbeat)).isEqualTo(200);
+        assertThat(eureka.list("/apps")).containsExactly("ORDERS a UP");
+    }
+
+    @Test
     void anOverrideWithUnknownAlsoOutlastsARegistration() {
         eureka.register(instance("orders", "a", 1));
         assertThat(eureka.status("PUT /apps/ORDERS/a/status?value=UNKNOWN")).isEqualTo(200);
