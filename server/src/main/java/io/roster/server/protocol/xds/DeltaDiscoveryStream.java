@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class DeltaDiscoveryStream extends DiscoveryStream<DeltaDiscoveryRequest> {
 
     DeltaDiscoveryStream(DiscoveryParts parts, ServerCall<?, Object> call) {
-        super(parts, call, EndpointEncoder.DELTA);
+        super(parts, call, EndpointEncoder.Variant.DELTA);
     }
 
     @Override

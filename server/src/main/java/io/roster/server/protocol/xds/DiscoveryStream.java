@@ -55,7 +55,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
 
     private final DiscoveryParts parts;
     private final Caller caller;
-    private final EndpointEncoder encoder;
+    private final EndpointEncoder.Variant variant;
     private final Map<DiscoveryType, Subscription> subscriptions = new EnumMap<>(DiscoveryType.class);
     private final Supplier<CompletableFuture<DiscoveryClient>> description = this::describe;
     private final Budget.Reservation memory;
@@ -64,11 +64,11 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     private @Nullable Outbox outbox;
     private long lastNonce;
 
-    DiscoveryStream(DiscoveryParts parts, ServerCall<?, Object> call, EndpointEncoder encoder) {
+    DiscoveryStream(DiscoveryParts parts, ServerCall<?, Object> call, EndpointEncoder.Variant variant) {
         super(call, parts.fanouts().here(), parts.limits());
         this.parts = parts;
         this.caller = CallerAttributes.of(parts.access(), call.getAttributes());
-        this.encoder = encoder;
+        this.variant = variant;
         this.memory = parts.listening().reservation(caller.authenticatedName());
     }
 
@@ -108,7 +108,8 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         String id = "xds/" + peer().address() + '/' + parts.serial().incrementAndGet();
         ConnectionBasedClient opened = parts.clients().openSubscriber(id, info);
         client = opened;
-        outbox = fanout().open(opened, encoder, new EndpointOutput());
+        EndpointEncoder encoder = new EndpointEncoder(variant, EndpointPort.of(newNode));
+        outbox = fanout().open(opened, encoder, new EndpointOutput(encoder));
         outbox.confirmBy(
                 (service, view) -> subscription(DiscoveryType.ENDPOINTS).receipt(service));
         parts.streams().add(this);
@@ -252,6 +253,12 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
 
     /** Takes the lists from the outbox. */
     private final class EndpointOutput implements OutboundStream {
+
+        private final EndpointEncoder encoder;
+
+        EndpointOutput(EndpointEncoder encoder) {
+            this.encoder = encoder;
+        }
 
         @Override
         public boolean isReady() {

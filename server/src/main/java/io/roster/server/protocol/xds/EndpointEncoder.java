@@ -25,9 +25,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the endpoints of a service once for all streams of a kind. Each stream adds the other fields of the response. */
-enum EndpointEncoder implements Encoder {
-    STATE_OF_THE_WORLD,
-    DELTA;
+record EndpointEncoder(EndpointEncoder.Variant variant, EndpointPort port) implements Encoder {
+
+    /** The variants of the protocol. */
+    enum Variant {
+        STATE_OF_THE_WORLD,
+        DELTA
+    }
 
     /** The endpoints of a service, and the start of their resource under its shortest name. */
     @SuppressWarnings("ArrayRecordComponent")
@@ -57,7 +61,7 @@ enum EndpointEncoder implements Encoder {
 
     @Override
     public Object full(ServiceSnapshot snapshot, View view) {
-        EncodedMessage endpoints = EndpointList.of(snapshot);
+        EncodedMessage endpoints = EndpointList.of(snapshot, port);
         String version = version(snapshot.epoch(), snapshot.revision());
         return new Encoded(
                 snapshot.service(),
@@ -89,7 +93,7 @@ enum EndpointEncoder implements Encoder {
                 Any.VALUE_FIELD_NUMBER,
                 assignment,
                 endpoints);
-        if (this == STATE_OF_THE_WORLD) {
+        if (variant == Variant.STATE_OF_THE_WORLD) {
             return nest(DiscoveryResponse.newBuilder(), DiscoveryResponse.RESOURCES_FIELD_NUMBER, any, endpoints);
         }
         byte[] resource = nest(

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.xds;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UInt32Value;
@@ -53,8 +54,8 @@ final class EndpointList {
      *
      * @param snapshot the list for a consumer with the dialect of xDS
      */
-    static EncodedMessage of(ServiceSnapshot snapshot) {
-        List<Instance> instances = snapshot.select(VIEW).instances();
+    static EncodedMessage of(ServiceSnapshot snapshot, EndpointPort port) {
+        List<Instance> instances = Lists.transform(snapshot.select(VIEW).instances(), port::applyTo);
         // grpc-java reads the weight of a locality as a signed number.
         int scale = Math.min(LARGEST_WEIGHT, Integer.MAX_VALUE / Math.max(1, instances.size()));
         Map<Place, List<TrafficShare>> localities = new LinkedHashMap<>();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class FullDiscoveryStream extends DiscoveryStream<DiscoveryRequest> {
 
     FullDiscoveryStream(DiscoveryParts parts, ServerCall<?, Object> call) {
-        super(parts, call, EndpointEncoder.STATE_OF_THE_WORLD);
+        super(parts, call, EndpointEncoder.Variant.STATE_OF_THE_WORLD);
     }
 
     @Override

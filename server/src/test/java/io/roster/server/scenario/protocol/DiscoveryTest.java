@@ -111,6 +111,23 @@ class DiscoveryTest {
     }
 
     @Test
+    void grpcClientsGetTheGrpcPortAndEnvoyTheRegisteredOne() throws Exception {
+        register("shop", instance(1).putMetadata("gRPC_port", "9090"));
+        register("shop", instance(2).putMetadata("gRPC_port", "9090"));
+        register("shop", instance(3).putMetadata("gRPC_port", "65536"));
+        register("shop", instance(4));
+        Node grpc = NODE.toBuilder().setUserAgentName("gRPC Java").build();
+        Node envoy = NODE.toBuilder().setUserAgentName("envoy").build();
+
+        full().onNext(request(ENDPOINTS, "shop").setNode(grpc).build());
+        assertThat(ports(responses.next().getResources(0))).containsExactlyInAnyOrder(9090, 3, 4);
+        full().onNext(request(ENDPOINTS, "shop").setNode(envoy).build());
+        assertThat(ports(responses.next().getResources(0))).containsExactlyInAnyOrder(1, 2, 3, 4);
+        delta().onNext(subscribe(ENDPOINTS, "shop").setNode(grpc).build());
+        assertThat(ports(changes.next().getResources(0).getResource())).containsExactlyInAnyOrder(9090, 3, 4);
+    }
+
+    @Test
     void anEndpointHasNoBracketsAndNoZone() throws Exception {
         register("shop", instance(1).setIp("[2001:db8::7%if9]"));
         full().onNext(request(ENDPOINTS, "shop").build());
