@@ -97,7 +97,7 @@ final class DrainCommands {
                 throw whichInstances();
             }
             InstanceSelector selector = isSelecting()
-                    ? selector()
+                    ? toDrain(server, isHeld)
                     : single(server, service, address)
                             .mergeInstance(SingleInstance.newBuilder()
                                     .setKeepListed(isKeptListed)
@@ -119,7 +119,6 @@ final class DrainCommands {
         }
 
         private boolean drainAll(Connection server, InstanceSelector selector, DrainWait wait, PrintWriter out) {
-            warnOfVariables();
             DrainEffect effect = wait.finish(server.drains()
                     .drain(DrainAllRequest.newBuilder()
                             .setSelector(selector)
@@ -144,7 +143,7 @@ final class DrainCommands {
                             + effect.getInstances() + ". The undrain command below also returns them to traffic.");
                 }
                 out.println(Table.printable("Drained. All subscribers have the new lists. To undo it: roster undrain "
-                        + options(selector)));
+                        + options(selector) + (invocation.has(AllNamespaces.OPTION) ? " -A" : "")));
             }
             return effect.getComplete();
         }
@@ -246,10 +245,7 @@ final class DrainCommands {
         }
 
         private void undrain(Connection server, PrintWriter out) {
-            InstanceSelector selector = isSelecting() ? selector() : drained(server);
-            if (isSelecting()) {
-                warnOfVariables();
-            }
+            InstanceSelector selector = isSelecting() ? toUndrain(server) : drained(server);
             print(
                     server.drains()
                             .undrain(UndrainRequest.newBuilder()
@@ -315,7 +311,7 @@ final class DrainCommands {
 
         @Override
         protected void run(Connection server, PrintWriter out) {
-            dryRun(server, selector(), out);
+            dryRun(server, toDrain(server, false), out);
         }
     }
 }

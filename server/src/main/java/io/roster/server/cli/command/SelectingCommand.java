@@ -26,13 +26,14 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
- * A command about the instances of a machine, a zone or an application. Only typed options narrow its scope: a script that takes
- * a machine out must get all its instances, whatever variables are set.
+ * A command about the instances of a machine, a zone or an application. No variable narrows its scope: a script that takes
+ * a machine out must get all its instances. If ROSTER_NAMESPACE is set, it must not reach {@link OtherNamespaces} either.
  */
 abstract class SelectingCommand extends ServerCommand {
 
@@ -59,7 +60,9 @@ abstract class SelectingCommand extends ServerCommand {
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "NAME",
-            description = "Only in this namespace. Default: all (*), even if ROSTER_NAMESPACE is set.")
+            description =
+                    "Only in this namespace. Default: all (*). If ROSTER_NAMESPACE is set, a command that would reach "
+                            + "another namespace needs -n or -A.")
     String namespace = "";
 
     @Option(
@@ -77,9 +80,6 @@ abstract class SelectingCommand extends ServerCommand {
 
     /** Shows the effect of a drain. */
     final void dryRun(Connection server, InstanceSelector selector, PrintWriter out) {
-        if (isSelecting()) {
-            warnOfVariables();
-        }
         DrainEffect effect = server.drains()
                 .rehearse(RehearseRequest.newBuilder().setSelector(selector).build());
         print(effect, out);
@@ -110,7 +110,25 @@ abstract class SelectingCommand extends ServerCommand {
                 "select the instances with SERVICE IP:PORT, or with exactly one of --ip, --zone and --app");
     }
 
-    final InstanceSelector selector() {
+    /** The selector of a drain or its dry run. */
+    final InstanceSelector toDrain(Connection server, boolean isHeld) {
+        return checked(server, others -> others.checkDrain(isHeld));
+    }
+
+    final InstanceSelector toUndrain(Connection server) {
+        return checked(server, OtherNamespaces::checkUndrain);
+    }
+
+    private InstanceSelector checked(Connection server, Consumer<OtherNamespaces> check) {
+        InstanceSelector selector = selector();
+        warnOfGroupVariable();
+        if (isFromVariable("--namespace", namespace)) {
+            check.accept(new OtherNamespaces(server, selector.getScoped()));
+        }
+        return selector;
+    }
+
+    private InstanceSelector selector() {
         if (Stream.of(ip, zone, app).filter(each -> !each.isEmpty()).count() != 1) {
             throw invocation.wrong("select the instances with exactly one of --ip, --zone and --app");
         }
@@ -156,8 +174,11 @@ abstract class SelectingCommand extends ServerCommand {
         return !options(scope()).isEmpty();
     }
 
+    /** A selection stays in the namespace of the variable, also if an instance registers elsewhere after the check. */
     final DrainScope scope() {
-        String only = typed("--namespace", namespace, ServiceName.DEFAULT_NAMESPACE);
+        String only = isSelecting() && isFromVariable("--namespace", namespace)
+                ? namespace
+                : typed("--namespace", namespace, ServiceName.DEFAULT_NAMESPACE);
         return DrainScope.newBuilder()
                 .setNamespace(only.isEmpty() ? ALL : only)
                 .setGroup(typed("--group", group, ServiceName.DEFAULT_GROUP))
@@ -173,13 +194,22 @@ abstract class SelectingCommand extends ServerCommand {
         return value.isEmpty() ? defaultName : value;
     }
 
+    private boolean isFromVariable(String option, String value) {
+        return !invocation.has(option) && !value.isEmpty() && !value.equals(ALL);
+    }
+
+    /** For the list of drains, which always spans all namespaces. */
     final void warnOfVariables() {
         warnOfVariable("--namespace", namespace, "namespaces");
+        warnOfGroupVariable();
+    }
+
+    private void warnOfGroupVariable() {
         warnOfVariable("--group", group, "groups");
     }
 
     private void warnOfVariable(String option, String value, String plural) {
-        if (!invocation.has(option) && !value.isEmpty() && !value.equals(ALL)) {
+        if (isFromVariable(option, value)) {
             invocation.warn(ClientCommands.variable(option) + " has no effect here: the command spans all " + plural
                     + "; to narrow it, add " + option + ' ' + value);
         }

@@ -121,6 +121,37 @@ class NamespacesTest {
     }
 
     @Test
+    void aDrainThatWouldLeaveTheNamespaceOfTheVariableIsRejected() {
+        String choice = "Add -n dev for that namespace only, or -A for all namespaces.";
+        for (String line : List.of("drain --ip 127.0.0.9 --force", "drain --app orders --dry-run")) {
+            assertThat(fails(1, line))
+                    .contains("would also reach prod, staging")
+                    .endsWith(choice);
+        }
+        assertThat(fails(1, "drain --zone later --hold")).endsWith(choice);
+        assertThat(works("undrain -A")).doesNotContain("--");
+
+        assertThat(works("drain --ip 127.0.0.9 --force -A")).contains("roster undrain --ip 127.0.0.9 -A");
+        works("drain --zone later --hold -A");
+        for (String drain : List.of("--ip 127.0.0.9", "--zone later")) {
+            assertThat(fails(1, "undrain --ignore-not-found " + drain)).endsWith(choice);
+            works("undrain -A " + drain);
+        }
+    }
+
+    @Test
+    void aDrainWithinTheNamespaceOfTheVariableNeedsNoOption() {
+        works("register local 127.0.0.8:1 --metadata roster.check=none");
+        works("drain --zone other --hold -A");
+
+        assertThat(works("drain --ip 127.0.0.8 --force")).contains("Scope: namespace dev");
+        assertThat(works("undrain --ip 127.0.0.8")).containsPattern("local.* +1 +0 +1");
+
+        works("undrain --zone other -A");
+        works("deregister local 127.0.0.8:1");
+    }
+
+    @Test
     void aMissingRevisionIsNoMissingConfiguration() {
         assertThat(fails(1, "config get orders.yaml -n prod --revision 999"))
                 .doesNotContain("It exists", "was not found in");

@@ -281,21 +281,22 @@ class OptionsTest {
     }
 
     @Test
-    void aVariableDoesNotNarrowADrainAndIsWarnedOf() throws IOException {
+    void theGroupVariableDoesNotNarrowADrainAndIsWarnedOf() throws IOException {
         Map<String, String> inTest = new HashMap<>(variables);
         inTest.putAll(Map.of(
                 "ROSTER_NAMESPACE", "test", "ROSTER_GROUP", "PAY", "ROSTER_SERVER", "127.0.0.1:" + server.port()));
         try (CommandProcess shell = new CommandProcess(folder, inTest)) {
             for (String line :
                     List.of("rehearse stop --zone x", "drain --zone x --force", "undrain", "undrain --zone x")) {
-                Result wide = shell.run(line + " --json");
+                Result wide = shell.run(line + " -A --json");
                 assertThat(wide.out())
                         .as(line)
                         .contains("\"public\"", "\"scope\":{\"namespace\":\"*\"}")
                         .hasLineCount(1);
-                assertThat(wide.err()).contains("ROSTER_NAMESPACE has no effect", "ROSTER_GROUP has no effect");
+                assertThat(wide.err()).contains("ROSTER_GROUP has no effect");
                 assertThat(shell.run(line + " -n * -g *").err()).doesNotContain("warning");
             }
+            assertThat(shell.run("undrain").err()).contains("ROSTER_NAMESPACE has no effect");
             assertThat(shell.run("drain orders 127.0.0.9:1").err())
                     .contains("namespace test, group PAY")
                     .doesNotContain("warning");
