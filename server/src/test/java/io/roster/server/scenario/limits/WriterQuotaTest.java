@@ -37,7 +37,6 @@ class WriterQuotaTest extends Sites {
     private static final Map<String, String> REQUESTS = Map.of(
             "services", "POST /nacos/v1/ns/service?serviceName=shop#",
             "metadata", "POST /nacos/v2/ns/service?serviceName=shop#&metadata=" + LARGE,
-            "selectors", "POST /nacos/v3/admin/ns/service?serviceName=shop#&selector=" + LARGE,
             "overrides", "PUT" + INSTANCE + "serviceName=shop&port=#&metadata=" + LARGE,
             "disabled", "PUT" + INSTANCE + "serviceName=shop&port=#&enabled=false&metadata=" + LARGE,
             "persistent", "POST" + INSTANCE + "serviceName=shop-p#&port=#&ephemeral=false",
@@ -47,7 +46,6 @@ class WriterQuotaTest extends Sites {
     @CsvSource({
         "MAX_REGISTRY_BYTES, 60000, services",
         "MAX_REGISTRY_BYTES, 60000, metadata",
-        "MAX_REGISTRY_BYTES, 60000, selectors",
         "MAX_REGISTRY_BYTES, 60000, overrides",
         "MAX_REGISTRY_BYTES, 60000, disabled",
         "MAX_REGISTRY_BYTES, 60000, persistent",

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param healthChecked whether missing heartbeats and health checks have an effect on its instances
  * @param declared the metadata of a service that was created explicitly, or null if it exists only while it has
  *     registrations, overrides or other settings
- * @param selector the rule by which clients select instances, as operators have set it; empty if there is none. The
- *     server stores it and does not apply it
+ * @param selector the rule by which clients select instances, as a migration has copied it; empty if there is none.
+ *     See {@link NacosSelectors}
  * @param clusters the settings of the clusters that operators have changed, by the name of the cluster
  * @param policy the traffic rules; they do not make the service a declared one
  * @param revision grows with each change of these settings; 0 if operators have changed nothing

@@ -33,6 +33,10 @@ final class NacosRequestBody {
     boolean subscribe;
     int pageNo = 1;
     int pageSize;
+
+    /** As JSON; empty if there is none. */
+    String selector = "";
+
     String pattern = "";
     List<String> receivedKeys = List.of();
     String watchType = "";
@@ -83,6 +87,7 @@ final class NacosRequestBody {
             case "healthyOnly" -> healthyOnly = json.bool(false);
             case "subscribe" -> subscribe = json.bool(false);
             case "pageNo" -> pageNo = json.integer(1);
+            case "selector" -> selector = json.text();
             case "pageSize" -> pageSize = json.integer(0);
             default -> {
                 if (!isOfFuzzyWatch(name, json)) {

@@ -14,6 +14,7 @@ import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.NacosSelectors;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.ListStates;
@@ -342,6 +343,9 @@ public final class RequestHandlers {
         NacosRequestBody body = request.body();
         String namespace = decoder.namespace(body.namespace);
         String group = decoder.group(body.group);
+        if (!body.selector.isEmpty()) {
+            NacosSelectors.checkOfList(decoder.metadata(body.selector));
+        }
         long from = Math.max(0, body.pageNo - 1L) * Math.max(0, body.pageSize);
         ServicePage page = new ServicePage(from, Math.min(body.pageSize, MAX_PAGE));
         Predicate<ServiceName> readable = access.readable(request.caller());

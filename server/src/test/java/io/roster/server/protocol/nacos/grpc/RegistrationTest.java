@@ -97,6 +97,13 @@ class RegistrationTest {
         assertThat(names(Integer.MAX_VALUE, Integer.MAX_VALUE)).contains("\"count\":3,\"serviceNames\":[]");
     }
 
+    @Test
+    void aListOfServicesWithALabelSelectorIsRejected() {
+        String request = "{\"pageSize\":1,\"selector\":\"{\\\"type\\\":\\\"%s\\\"}\"}";
+        assertThat(client.ask("ServiceListRequest", request.formatted("label"))).contains("applies no selectors");
+        assertThat(client.ask("ServiceListRequest", request.formatted("none"))).contains("\"resultCode\":200");
+    }
+
     private String names(int page, int size) {
         return client.ask("ServiceListRequest", "{\"pageNo\":" + page + ",\"pageSize\":" + size + "}");
     }

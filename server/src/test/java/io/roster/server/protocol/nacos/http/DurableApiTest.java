@@ -91,8 +91,7 @@ class DurableApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v1/ns", "/v2/ns", "/v3/admin/ns"})
     void theSettingsOfAServiceAreReadAsTheyWereSet(String api) {
-        assertThat(server.post(api + "/service?serviceName=db&protectThreshold=0.4&metadata=owner=ada"
-                                + "&selector=%7B%22type%22%3A%22label%22%2C%22expression%22%3A%22zone%22%7D")
+        assertThat(server.post(api + "/service?serviceName=db&protectThreshold=0.4&metadata=owner=ada")
                         .status())
                 .isEqualTo(200);
         assertThat(server.put(api + "/cluster?serviceName=db&clusterName=a&checkPort=8081&useInstancePort4Check=false"
@@ -104,7 +103,6 @@ class DurableApiTest {
         assertThat(service.get("protectThreshold").asDouble()).isEqualTo(0.4);
         assertThat(service.get("metadata").get("owner").asText()).isEqualTo("ada");
         assertThat(service.toString()).contains("8081", "/ok");
-        assertThat(service.get("selector").get("type").asText()).isEqualTo("label");
         assertThat(server.delete(api + "/service?serviceName=db").status()).isEqualTo(200);
         assertThat(server.get("/v3/admin/ns/service?serviceName=db").status()).isEqualTo(400);
     }

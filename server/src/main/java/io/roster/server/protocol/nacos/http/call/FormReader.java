@@ -7,6 +7,7 @@ import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.NacosSelectors;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
@@ -177,7 +178,7 @@ public final class FormReader {
             return Map.of();
         }
         Map<String, String> selector = json("selector", text);
-        return "none".equals(selector.get("type")) ? Map.of() : selector;
+        return NacosSelectors.isNone(selector) ? Map.of() : selector;
     }
 
     private Map<String, String> json(String name, String text) {

@@ -8,6 +8,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.MetadataView;
+import io.roster.server.core.model.NacosSelectors;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -65,6 +66,7 @@ final class CatalogCalls {
     }
 
     private void names(Exchange exchange, Page page, String field) {
+        NacosSelectors.checkOfList(reader.selector(exchange.parameters()));
         // Programs ask this, so it has the inherited services, too.
         List<ServiceName> all = Streams.stream(registry.inheritance()
                         .names(reader.namespace(exchange.parameters()), reader.group(exchange.parameters()), null))

@@ -9,6 +9,7 @@ import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.ClusterSettings;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.MetadataView;
+import io.roster.server.core.model.NacosSelectors;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
@@ -74,6 +75,7 @@ final class NacosServiceCalls {
                 text == null ? Map.of() : reader.decoder().serviceMetadata(text);
         double threshold = reader.threshold(exchange.parameters());
         Map<String, String> selector = reader.selector(exchange.parameters());
+        NacosSelectors.check(selector, registry.settings(service).selector());
         Long expected = reader.expectedRevision(exchange.parameters());
         return new DeclareService(
                 service,

@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 /** The status and the statistics of the server, and the members of its cluster. Thread: any. */
 public final class NacosServerCalls {
 
-    /** The selector types that are stored; none has an effect. */
+    /** The selector types that a service can have. Nacos's console needs the first to show a migrated service. */
     private static final List<String> SELECTORS = List.of("label", "none");
 
     /** The health checkers of clusters, with their fields. */
