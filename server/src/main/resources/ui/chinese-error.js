@@ -51,6 +51,7 @@ export default {
   STILL_CHECKED: '无法设置 {0} 的健康状态，因为它由健康检查决定。请先关闭检查：设置元数据 roster.check=none，或将其集群的检查器设为 NONE',
   NO_OVERRIDE: '{1} 的实例 {0} 没有覆盖值{2}',
   DRAINED_INSTEAD: '。它不接收流量是因为 {0} 已被摘流；请用 roster undrain 恢复流量',
+  OVERRIDE_CHANGED: '其他人已修改覆盖值：{0}。请检查后重试',
   NO_SUCH_INSTANCE: '{1} 的实例 {0} 未注册',
   NO_PERSISTENT_INSTANCE: '{1} 的持久实例 {0} 未注册',
   HAS_INSTANCES: '服务 {0} 仍有实例',

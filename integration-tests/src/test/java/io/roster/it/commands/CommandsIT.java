@@ -105,7 +105,7 @@ class CommandsIT {
             assertThat(ok(server, "explain", "orders", "10.0.0.1:8080")).contains("Consumers do not receive it");
             assertThat(ok(server, "search", "--problems")).containsPattern("shop +disabled");
             assertThat(ok(server, "changes", "orders")).containsPattern("disabled +overridden");
-            ok(server, "override", "orders", "10.0.0.1:8080", "--remove");
+            ok(server, "undrain", "orders", "10.0.0.1:8080");
             assertThat(new ObjectMapper()
                             .readTree(ok(server, "call", "Registry/GetService", "{\"service\":{\"name\":\"orders\"}}"))
                             .get("instances")

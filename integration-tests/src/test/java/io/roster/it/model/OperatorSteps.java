@@ -9,7 +9,6 @@ import io.roster.it.model.Oracle.Values;
 import io.roster.it.model.Server.Response;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** Overrides, rules, thresholds and parents, on the servers and in the oracle. Used by one thread. */
 final class OperatorSteps {
@@ -32,9 +31,9 @@ final class OperatorSteps {
         boolean enabled = requests.oneIn(2);
         int weight = requests.any(List.of(0, 3, 4));
         switch (requests.any(List.of("enabled", "weight", "metadata", "Nacos"))) {
-            case "enabled" -> set(provider, "enabled: " + enabled, new Values(enabled, null, false));
-            case "weight" -> set(provider, "weight: " + weight, new Values(null, weight, false));
-            case "metadata" -> set(provider, "metadata: {note: 'x'}", new Values(null, null, false));
+            case "enabled" -> set(provider, "enabled: " + enabled, new Values(enabled, null, null, false));
+            case "weight" -> set(provider, "weight: " + weight, new Values(null, weight, null, false));
+            case "metadata" -> set(provider, "metadata: {note: 'x'}", new Values(null, null, true, false));
             default -> {
                 requests.nacos(
                         "PUT",
@@ -42,11 +41,15 @@ final class OperatorSteps {
                         Requests.parameters(provider, requests.eitherIp(provider)) + "&enabled=" + enabled + "&weight="
                                 + weight);
                 // What a drain sets counts as written back.
-                boolean repeatsEnabled = !enabled && oracle.isHiddenByDrain(provider);
                 boolean repeatsWeight = weight == 0
                         && oracle.drained.stream()
                                 .anyMatch(each -> each.provider().equals(provider) && each.keepsListed());
-                patch(provider, new Values(repeatsEnabled ? null : enabled, repeatsWeight ? null : weight, true));
+                boolean repeatsEnabled =
+                        enabled ? repeatsWeight && oracle.isEnabled(provider) : oracle.isHiddenByDrain(provider);
+                Boolean hasNote = oracle.isDrained(provider) ? null : false;
+                patch(
+                        provider,
+                        new Values(repeatsEnabled ? null : enabled, repeatsWeight ? null : weight, hasNote, true));
             }
         }
     }
@@ -66,7 +69,6 @@ final class OperatorSteps {
             requests.nacos("DELETE", "instance/override", Requests.parameters(provider, requests.eitherIp(provider)));
         }
         oracle.overrides.remove(provider);
-        oracle.drained.removeIf(each -> each.isOnly(provider));
     }
 
     /** Sets a rule, or ends it if it is set already. */
@@ -116,17 +118,24 @@ final class OperatorSteps {
         patch(provider, values);
     }
 
-    /** Omitted values stay. Enabling an instance or giving it a weight ends its single drain, but no other. */
+    /** Omitted values stay. Enabling a drained instance stores nothing, and ends its single drain but no other. */
     private void patch(Provider provider, Values given) {
-        Values before = oracle.overrides.getOrDefault(provider, Values.NONE);
-        oracle.overrides.put(
-                provider,
-                new Values(
-                        given.enabled() == null ? before.enabled() : given.enabled(),
-                        given.weight() == null ? before.weight() : given.weight(),
-                        before.expires() && given.expires()));
-        boolean enables = Objects.requireNonNullElse(given.enabled(), false);
-        boolean givesWeight = Objects.requireNonNullElse(given.weight(), 0) > 0;
-        oracle.drained.removeIf(each -> each.isOnly(provider) && (each.keepsListed() ? givesWeight : enables));
+        boolean undrains = Boolean.TRUE.equals(given.enabled()) && oracle.isDrained(provider);
+        Values stored = undrains ? withoutEnabled(given) : given;
+        Values present = oracle.overrides.getOrDefault(provider, Values.NONE);
+        Values before = undrains ? withoutEnabled(present) : present;
+        Values after = new Values(
+                stored.enabled() == null ? before.enabled() : stored.enabled(),
+                stored.weight() == null ? before.weight() : stored.weight(),
+                stored.hasNote() == null ? before.hasNote() : stored.hasNote(),
+                before.expires() && (stored.expires() || stored.isEmpty()));
+        oracle.overrides.compute(provider, (same, former) -> after.isEmpty() ? null : after);
+        if (undrains) {
+            oracle.drained.removeIf(each -> each.isOnly(provider));
+        }
+    }
+
+    private static Values withoutEnabled(Values values) {
+        return new Values(null, values.weight(), values.hasNote(), values.expires());
     }
 }

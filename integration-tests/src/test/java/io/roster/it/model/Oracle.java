@@ -26,8 +26,16 @@ final class Oracle {
     record Registration(boolean healthy, boolean enabled, int weight) {}
 
     /** The values of an override. One that was set over Nacos expires like a drain. */
-    record Values(@Nullable Boolean enabled, @Nullable Integer weight, boolean expires) {
-        static final Values NONE = new Values(null, null, true);
+    record Values(
+            @Nullable Boolean enabled,
+            @Nullable Integer weight,
+            @Nullable Boolean hasNote,
+            boolean expires) {
+        static final Values NONE = new Values(null, null, null, true);
+
+        boolean isEmpty() {
+            return enabled == null && weight == null && !Boolean.TRUE.equals(hasNote);
+        }
     }
 
     /** A drain by ip, zone, app or instance, in one namespace or in {@code *}. */
@@ -176,11 +184,16 @@ final class Oracle {
         return registration(provider).healthy();
     }
 
-    private boolean isEnabled(Provider provider) {
+    boolean isEnabled(Provider provider) {
         return Objects.requireNonNullElse(
                         overrides.getOrDefault(provider, Values.NONE).enabled(),
                         registration(provider).enabled())
                 && !isHiddenByDrain(provider);
+    }
+
+    boolean isDrained(Provider provider) {
+        return isHiddenByDrain(provider)
+                || drained.stream().anyMatch(each -> each.provider().equals(provider));
     }
 
     boolean isHiddenByDrain(Provider provider) {

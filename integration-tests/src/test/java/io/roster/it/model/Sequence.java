@@ -81,7 +81,8 @@ final class Sequence implements AutoCloseable {
         times.accept(5, () -> any.get().ifPresent(providers::deregister));
         times.accept(5, () -> any.get().ifPresent(providers::changeHealth));
         times.accept(6, () -> any.get().ifPresent(operator::override));
-        times.accept(5, () -> requests.anyRegistered(this::showsOverride).ifPresent(operator::removeOverride));
+        times.accept(
+                5, () -> requests.anyRegistered(oracle.overrides::containsKey).ifPresent(operator::removeOverride));
         times.accept(1, () -> requests.anyRegistered(this::isInherited).ifPresent(operator::overrideInherited));
         times.accept(2, () -> any.get().ifPresent(drains::drainOne));
         times.accept(4, () -> any.get().ifPresent(drains::drainAround));
@@ -94,11 +95,6 @@ final class Sequence implements AutoCloseable {
         times.accept(1, this::restart);
         Collections.shuffle(steps, random);
         return steps;
-    }
-
-    private boolean showsOverride(Provider provider) {
-        return oracle.overrides.containsKey(provider)
-                || oracle.drained.stream().anyMatch(each -> each.isOnly(provider));
     }
 
     private boolean isInherited(Provider provider) {

@@ -58,6 +58,7 @@ public enum ErrorText implements Template {
             "the health of {0} cannot be set, because a health check decides it. Turn the check off first: set the metadata roster.check=none, or the checker NONE for its cluster"),
     NO_OVERRIDE("instance {0} of {1} has no override{2}"),
     DRAINED_INSTEAD(". It is out of service because the {0} is drained; use roster undrain to end that"),
+    OVERRIDE_CHANGED("Someone else has changed the override: {0}. Check it and try again"),
     NO_SUCH_INSTANCE("instance {0} of {1} is not registered"),
     NO_PERSISTENT_INSTANCE("persistent instance {0} of {1} is not registered"),
     HAS_INSTANCES("service {0} still has instances"),

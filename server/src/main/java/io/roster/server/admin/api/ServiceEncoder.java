@@ -4,6 +4,7 @@ package io.roster.server.admin.api;
 
 import io.roster.proto.v1.Claim;
 import io.roster.proto.v1.InstanceOverride;
+import io.roster.proto.v1.OverrideValues;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.model.Health;
 import io.roster.server.core.model.Instance;
@@ -71,6 +72,14 @@ public final class ServiceEncoder {
                 .map(drain -> drain.selector().toString())
                 .distinct()
                 .forEach(message::addDrains);
+        if (!view.drains().isEmpty()) {
+            OverrideValues.Builder values = message.getWithoutDrainsBuilder();
+            Optional.ofNullable(view.override()).ifPresent(own -> {
+                Optional.ofNullable(own.enabled()).ifPresent(values::setEnabled);
+                Optional.ofNullable(own.weight()).ifPresent(values::setWeight);
+                Optional.ofNullable(own.metadata()).ifPresent(values::putAllMetadata);
+            });
+        }
         return message.build();
     }
 }

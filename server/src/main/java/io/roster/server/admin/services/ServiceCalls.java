@@ -4,11 +4,13 @@ package io.roster.server.admin.services;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.roster.proto.v1.ListClaimsRequest;
 import io.roster.proto.v1.ListClaimsResponse;
 import io.roster.proto.v1.ListOverridesResponse;
 import io.roster.proto.v1.ListSubscribersResponse;
 import io.roster.proto.v1.OperatorGrpc;
+import io.roster.proto.v1.OverrideValues;
 import io.roster.proto.v1.ServiceDeclaration;
 import io.roster.proto.v1.SetOverrideRequest;
 import io.roster.proto.v1.SetServiceRequest;
@@ -19,7 +21,6 @@ import io.roster.server.admin.api.ServiceSummaries;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.diagnosis.InstanceStates;
 import io.roster.server.core.command.DurableCommand.ConfigureService;
-import io.roster.server.core.command.DurableCommand.EditMetadata;
 import io.roster.server.core.command.DurableCommand.RemoveOverride;
 import io.roster.server.core.command.DurableCommand.RemoveService;
 import io.roster.server.core.command.DurableCommand.SetOverride;
@@ -28,8 +29,9 @@ import io.roster.server.core.model.AddressRules;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MetadataView;
+import io.roster.server.core.model.NacosSelectors;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.ClaimView;
+import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -37,9 +39,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.raft.DurableDrains;
-import java.util.Comparator;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class ServiceCalls {
 
     private final Registry registry;
     private final AuthorizedRegistry commands;
-    private final DurableDrains drains;
+    private final OverrideOperations overrides;
     private final NativeDecoder decoder;
     private final ServiceOperations services;
     private final InstanceStates states;
@@ -63,7 +63,7 @@ public final class ServiceCalls {
             InstanceStates states) {
         this.registry = registry;
         this.commands = commands;
-        this.drains = drains;
+        this.overrides = new OverrideOperations(registry, commands, drains);
         this.decoder = decoder;
         this.services = services;
         this.states = states;
@@ -72,21 +72,23 @@ public final class ServiceCalls {
     public void addTo(UnaryMethods methods) {
         addLists(methods);
         methods.later(OperatorGrpc.getSetOverrideMethod(), (request, caller) -> {
-            ServiceName service = decoder.service(request.getService());
-            InstanceKey key = decoder.instanceKey(request.getInstance());
-            SetOverride command = new SetOverride(service, key, patch(request), SetOverride.Condition.LASTING);
-            return override(caller, command, decoder.metadata(request.getAddedMetadataMap()))
-                    .thenCompose(outcome -> inEffect(service, key, outcome.result()))
+            OverrideRequest edit = edit(request);
+            return overrides
+                    .set(caller, edit)
+                    .thenCompose(done -> overrides.inEffect(
+                            edit.command().service(), edit.command().key()))
                     .thenApply(ServiceEncoder::override);
         });
-        methods.empty(
-                OperatorGrpc.getRemoveOverrideMethod(),
-                (request, caller) -> execute(
-                        caller,
-                        new RemoveOverride(
-                                decoder.service(request.getService()), decoder.instanceKey(request.getInstance()))));
+        methods.empty(OperatorGrpc.getRemoveOverrideMethod(), (request, caller) -> {
+            RemoveOverride command = new RemoveOverride(
+                    decoder.service(request.getService()), decoder.instanceKey(request.getInstance()));
+            return overrides.remove(caller, command, request.hasExpected() ? values(request.getExpected()) : null);
+        });
         methods.later(OperatorGrpc.getSetServiceMethod(), (request, caller) -> {
             ConfigureService command = configuration(request);
+            commands.authorize(caller, ConfigureService.class, command.service());
+            NacosSelectors.check(
+                    command.selector(), registry.settings(command.service()).selector());
             return execute(caller, command).thenApply(done -> ServiceSummaries.of(registry, command.service()));
         });
         methods.empty(OperatorGrpc.getDeleteServiceMethod(), (request, caller) -> {
@@ -133,30 +135,21 @@ public final class ServiceCalls {
         return Futures.applied(ack -> commands.executeIfAuthorized(caller, command, ack));
     }
 
-    /** Added entries are merged when the log is applied. The command follows even if empty: it makes them lasting. */
-    private CompletableFuture<Outcome<InstanceOverride>> override(
-            Caller caller, SetOverride command, Map<String, String> added) {
-        if (added.isEmpty()) {
-            return execute(caller, command);
-        }
-        return execute(caller, new EditMetadata(command.service(), Set.of(command.key()), EditMetadata.Edit.PUT, added))
-                .thenCompose(edited -> execute(caller, command));
+    private OverrideRequest edit(SetOverrideRequest request) {
+        ServiceName service = decoder.service(request.getService());
+        InstanceKey key = decoder.instanceKey(request.getInstance());
+        return new OverrideRequest(
+                new SetOverride(service, key, patch(request), SetOverride.Condition.LASTING),
+                decoder.metadata(request.getAddedMetadataMap()),
+                request.getClearEnabled(),
+                request.hasExpected() ? values(request.getExpected()) : null);
     }
 
-    /** Each spelling of an address may have an override. A registered instance shows which values apply to it. */
-    private CompletableFuture<DurableDrains.Entry> inEffect(
-            ServiceName service, InstanceKey key, InstanceOverride stored) {
-        return registry.claimsAt(service, key.ip(), key.port()).thenApply(claims -> {
-            Optional<ClaimView> meant = claims.stream()
-                    .filter(claim -> claim.effective().key().cluster().equals(key.cluster()))
-                    .max(Comparator.comparing(claim -> claim.registration().hasSpelling(key.ip())));
-            return new DurableDrains.Entry(
-                    service,
-                    key,
-                    MetadataView.withoutDrains(meant.map(ClaimView::override).orElse(stored)),
-                    meant.map(ClaimView::drains)
-                            .orElseGet(() -> drains.entry(service, key).drains()));
-        });
+    private static InstanceOverride values(OverrideValues sent) {
+        return new InstanceOverride(
+                sent.hasEnabled() ? (Boolean) sent.getEnabled() : null,
+                sent.hasWeight() ? (Double) sent.getWeight() : null,
+                sent.getMetadataMap());
     }
 
     private InstanceOverride patch(SetOverrideRequest request) {
@@ -164,7 +157,11 @@ public final class ServiceCalls {
         if (isAdding && request.getMetadataCount() > 0) {
             throw RegistryException.invalid("added_metadata", "set", "metadata or added_metadata");
         }
-        if (!request.hasEnabled() && !request.hasWeight() && request.getMetadataCount() == 0 && !isAdding) {
+        if (request.hasEnabled() && request.getClearEnabled()) {
+            throw RegistryException.invalid("clear_enabled", "set", "enabled or clear_enabled");
+        }
+        boolean namesEnabled = request.hasEnabled() || request.getClearEnabled();
+        if (!namesEnabled && !request.hasWeight() && request.getMetadataCount() == 0 && !isAdding) {
             throw RegistryException.invalid("enabled", "none", "enabled, weight or metadata");
         }
         return new InstanceOverride(
@@ -174,6 +171,9 @@ public final class ServiceCalls {
     }
 
     private ConfigureService configuration(SetServiceRequest request) {
+        if (request.hasDeclaration() && request.getRulesCount() > 0) {
+            throw RegistryException.invalid("rules", "set", "declaration or rules");
+        }
         ServiceDeclaration declaration = request.getDeclaration();
         Map<String, String> declared = AddressRules.canonical(declaration.getMetadataMap());
         return new ConfigureService(
@@ -185,8 +185,20 @@ public final class ServiceCalls {
                 request.hasDeclaration() ? MetadataView.withoutRules(metadata("metadata", declared)) : null,
                 metadata("selector", declaration.getSelectorMap()),
                 // Clients turn a rule off by leaving its key out.
-                request.hasDeclaration() ? MetadataView.allRulesIn(declared) : Map.of(),
+                request.hasDeclaration() ? MetadataView.allRulesIn(declared) : rules(request),
                 request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null);
+    }
+
+    private Map<TrafficPolicy.Rule, String> rules(SetServiceRequest request) {
+        Map<String, String> named = AddressRules.canonical(request.getRulesMap());
+        Set<String> unknown = MetadataView.withoutRules(named).keySet();
+        if (!unknown.isEmpty()) {
+            throw RegistryException.invalid(
+                    "rules", unknown.iterator().next(), "roster.slow-start, roster.same-zone or roster.addresses");
+        }
+        Map<String, String> switchedOn = Maps.filterValues(named, value -> !value.equals(MetadataView.OFF));
+        var unused = NativeDecoder.within("rules", () -> decoder.metadata(switchedOn));
+        return MetadataView.rulesIn(named);
     }
 
     private Map<String, String> metadata(String field, Map<String, String> entries) {

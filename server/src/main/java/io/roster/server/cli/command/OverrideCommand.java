@@ -7,6 +7,7 @@ import io.roster.proto.v1.InstanceOverride;
 import io.roster.proto.v1.ListOverridesRequest;
 import io.roster.proto.v1.RemoveOverrideRequest;
 import io.roster.proto.v1.SetOverrideRequest;
+import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +37,9 @@ final class OverrideCommand extends ServerCommand {
             names = "--enabled",
             arity = "1",
             paramLabel = "BOOLEAN",
-            description = "false hides the instance from consumers; true shows it.")
+            description =
+                    "false hides the instance from consumers; true shows it. For a drained instance, true only ends "
+                            + "its own drain without --hold, and the registered value applies again.")
     private @Nullable Boolean isEnabled;
 
     @Option(
@@ -44,10 +48,13 @@ final class OverrideCommand extends ServerCommand {
             description = "Its relative share of the traffic, from 0 to 10,000.")
     private @Nullable Double weight;
 
-    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "A metadata entry. Can be repeated.")
+    @Option(
+            names = "--metadata",
+            paramLabel = "KEY=VALUE",
+            description = "A metadata entry. Can be repeated. Other entries of the override stay.")
     private final Map<String, String> metadata = new TreeMap<>();
 
-    @Option(names = "--remove", description = "Remove the override: the registered values apply again.")
+    @Option(names = "--remove", description = "Remove the override: the registered values apply again. Drains stay.")
     private boolean isRemoved;
 
     @Override
@@ -56,17 +63,19 @@ final class OverrideCommand extends ServerCommand {
         if (isRemoved) {
             invocation.warnOfIgnored(
                     "with --remove: the whole override is removed", "--enabled", "--weight", "--metadata");
+            InstanceKey key = overridden(server);
+            List<String> drains = drainsOf(server, key);
             server.operator()
                     .removeOverride(RemoveOverrideRequest.newBuilder()
                             .setService(instance.service())
-                            .setInstance(overridden(server))
+                            .setInstance(key)
                             .build());
             last.check(invocation);
+            warnOfDrains(drains);
             out.println(
                     isJson()
                             ? "{}"
-                            : "Override removed. The registered values apply again, unless the instance's host, zone "
-                                    + "or application is drained.");
+                            : "Override removed. The registered values apply again, unless the instance is drained.");
             return;
         }
         List<String> clusters = InstanceArgument.clustersWithInherited(server, instance.service(), instance.key());
@@ -74,20 +83,21 @@ final class OverrideCommand extends ServerCommand {
         SetOverrideRequest.Builder request = SetOverrideRequest.newBuilder()
                 .setService(instance.service())
                 .setInstance(key)
-                .putAllMetadata(metadata);
+                .putAllAddedMetadata(metadata);
         Optional.ofNullable(isEnabled).ifPresent(request::setEnabled);
         Optional.ofNullable(weight).ifPresent(request::setWeight);
+        boolean enables = Boolean.TRUE.equals(isEnabled);
+        List<String> drains = enables || weight != null ? drainsOf(server, key) : List.of();
         InstanceOverride override = server.operator().setOverride(request.build());
         last.check(invocation);
         if (!InstanceArgument.isAmong(key, clusters)) {
             invocation.warn("found no instance " + Table.address(key) + " of "
                     + ServiceArgument.label(instance.service()) + "; the override applies once it registers");
         }
-        if (override.getDrainsCount() > 0) {
-            invocation.warn(
-                    Table.printable("the instance stays drained: " + String.join(", ", override.getDrainsList())));
-        }
-        String done = "Overridden. To undo it: roster override " + instance.text(key, " --remove");
+        warnOfDrains(override.getDrainsList());
+        String done = enables && !drains.isEmpty() && override.getDrainsCount() == 0
+                ? "The drain has ended. The application decides again whether the instance is enabled."
+                : "Overridden. To undo it: roster override " + instance.text(key, " --remove");
         if (isJson() || Terminal.isPresent()) {
             print(override, done, out);
         } else {
@@ -98,26 +108,50 @@ final class OverrideCommand extends ServerCommand {
         }
     }
 
+    /** The drains of an instance before the change. Rejects a change that would end one on a server of 0.9. */
+    private List<String> drainsOf(Connection server, InstanceKey key) {
+        List<InstanceOverride> drained = overridesAt(server, key)
+                .filter(each -> key.getCluster().isEmpty()
+                        || key.getCluster().equals(each.getInstance().getCluster()))
+                .filter(each -> each.getDrainsCount() > 0)
+                .toList();
+        if (drained.stream().anyMatch(each -> each.getDrainsList().contains("instance") && !each.hasWithoutDrains())) {
+            throw new CommandException("Nothing was changed: the instance is drained, and a server older than 0.10 may "
+                    + "end the drain with this change. Run roster undrain first, or upgrade the server.");
+        }
+        return drained.stream()
+                .flatMap(each -> each.getDrainsList().stream())
+                .distinct()
+                .toList();
+    }
+
+    private void warnOfDrains(List<String> drains) {
+        if (!drains.isEmpty()) {
+            invocation.warn(Table.printable("the instance stays drained: " + String.join(", ", drains)));
+        }
+    }
+
     /** The instance whose override is meant. It need not be registered any more. */
     private InstanceKey overridden(Connection server) {
         InstanceKey key = instance.key();
         if (!key.getCluster().isEmpty()) {
             return key;
         }
-        List<String> clusters = server
-                .operator()
-                .listOverrides(ListOverridesRequest.newBuilder()
-                        .setService(instance.service())
-                        .build())
-                .getOverridesList()
-                .stream()
+        List<String> clusters = overridesAt(server, key)
                 .map(InstanceOverride::getInstance)
-                .filter(each -> each.getPort() == key.getPort() && Host.same(each.getIp(), key.getIp()))
                 .map(InstanceKey::getCluster)
                 .distinct()
                 .toList();
         return clusters.isEmpty()
                 ? InstanceArgument.find(server, instance.service(), key)
                 : InstanceArgument.among(key, clusters);
+    }
+
+    private Stream<InstanceOverride> overridesAt(Connection server, InstanceKey key) {
+        ListOverridesRequest request =
+                ListOverridesRequest.newBuilder().setService(instance.service()).build();
+        return server.operator().listOverrides(request).getOverridesList().stream()
+                .filter(each -> each.getInstance().getPort() == key.getPort()
+                        && Host.same(each.getInstance().getIp(), key.getIp()));
     }
 }

@@ -24,6 +24,7 @@
  * 0.6    The history says "clients failed" without the cause      RolloutText.ROLLED_BACK
  * 0.7    The history budget shortens the largest history first    ConfigMapper.limits, for OldVersions
  * 0.8    A version ages from its publication                      ConfigMapper.limits, for HistoryRule
+ * 0.9    The removal of an override has no revision               DurableCommand.RemoveOverride
  *
  *        Other files
  * 0.2    registry.snapshot has overrides without a revision       WarmStart

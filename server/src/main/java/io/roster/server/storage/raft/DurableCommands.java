@@ -19,6 +19,7 @@ import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.command.WriterQuota;
+import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -106,13 +107,13 @@ public final class DurableCommands {
         CompletableFuture<?> result;
         if (command instanceof SetOverride set) {
             result = convert(set.service(), List.of(set.key()))
-                    .thenCompose(done -> override(withoutMarks(set), requestKey));
+                    .thenCompose(done -> overrideKeepingDrains(withoutMarks(set), requestKey));
         } else if (command instanceof DurableCommand.SwapOverride swap) {
             result = convert(swap.service(), List.of(swap.key()))
                     .thenCompose(done -> change(swap, List.of(swap.key()), requestKey));
         } else if (command instanceof RemoveOverride remove) {
             result = convert(remove.service(), List.of(remove.key()))
-                    .thenCompose(done -> store.submit(remove, requestKey));
+                    .thenCompose(done -> store.submit(withRevision(remove), requestKey));
         } else if (command instanceof ConfigureService configure) {
             registry.checkRoom(command.service(), 0, MemoryLimits.of(configure.declared()));
             result = store.submit(configure, requestKey);
@@ -224,6 +225,38 @@ public final class DurableCommands {
 
     private CompletableFuture<?> forget(ServiceName service) {
         return Futures.<@Nullable Void>applied(ack -> registry.forget(service, ack));
+    }
+
+    /** With a revision, the entry ends no drain. If there is no override, the log responds with NOT_FOUND. */
+    private RemoveOverride withRevision(RemoveOverride command) {
+        if (command.expectedRevision() != null) {
+            return command;
+        }
+        InstanceKey key = command.key();
+        KeptOverride present = store.services()
+                .about(command.service(), List.of(key))
+                .overrides
+                .get(key);
+        return new RemoveOverride(command.service(), key, present == null ? 0 : present.revision());
+    }
+
+    /** Values that would end a drain follow in a swap, which ends none. The first entry decides when they expire. */
+    private CompletableFuture<Outcome<InstanceOverride>> overrideKeepingDrains(SetOverride command, long requestKey) {
+        ServiceName service = command.service();
+        InstanceKey key = command.key();
+        InstanceOverride patch = command.patch();
+        if (drains().entry(service, key).drains().stream().noneMatch(drain -> MetadataView.ends(patch, drain))) {
+            return override(command, requestKey);
+        }
+        return override(new SetOverride(service, key, InstanceOverride.NONE, command.condition()), requestKey)
+                .thenCompose(created -> {
+                    AttributedOverride present = drains().override(service, key);
+                    AttributedOverride next = new AttributedOverride(
+                            present.values().patchedWith(patch),
+                            present.origins().without(patch::replaces));
+                    return change(new DurableCommand.SwapOverride(service, key, present, next), List.of(key), 0)
+                            .thenApply(swapped -> Outcome.applied(swapped.revision(), next.values()));
+                });
     }
 
     private CompletableFuture<Outcome<InstanceOverride>> override(SetOverride command, long requestKey) {

@@ -272,7 +272,7 @@ class DiagnosisTest extends Sites {
                     .containsOnlyOnce("warning")
                     .contains("no healthy instance left");
             assertThat(site.ports("orders")).isEmpty();
-            roster(0, "override --remove" + instance);
+            roster(0, (command.equals("drain") ? "undrain" : "override --remove") + instance);
             assertThat(site.ports("orders")).containsExactly(80);
         }
         roster(0, "deregister" + instance);

@@ -80,6 +80,18 @@ public class DrainTest {
     }
 
     @Test
+    void aRequestWithRulesChangesOnlyThese() throws Exception {
+        nacos("POST", "service?serviceName=partly&metadata=team%3Dpay,roster.slow-start%3D1m,roster.same-zone%3D2");
+        String request = "call SetService {\"service\":{\"name\":\"partly\"},\"rules\":{\"%s\":\"%s\"}}";
+
+        run(0, request.formatted("roster.slow-start", "off"));
+        assertThat(run(1, request.formatted("team", "shop"))).contains("roster.same-zone");
+        assertThat(run(1, request.formatted("roster.slow-start", "soon"))).contains("a time such as 60s");
+
+        assertThat(run(0, "service get partly")).contains("{roster.same-zone=2, team=pay}");
+    }
+
+    @Test
     void overridesNeitherEndNorHideADrainAndOutliveIt() {
         register("kept", "rest", "k", "k", "k", "k", "k");
         run(0, "drain --zone k");
@@ -194,35 +206,11 @@ public class DrainTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "'', --remove",
-        "'', --enabled true",
-        "--keep-listed, --remove",
-        "--keep-listed, --weight 1",
-        "'', PUT",
-        "--keep-listed, PUT"
-    })
-    void theReleasedWaysEndASingleDrain(String option, String way) throws Exception {
-        register("ways", "rest");
-        run(0, "drain ways 127.0.0.9:1 " + option);
-        assertThat(site.list("ways")).noneMatch(each -> each.getWeight() > 0);
-        assertThat(run(0, "call ListOverrides {\"service\":{\"name\":\"ways\"}}"))
-                .contains(option.isEmpty() ? "\"enabled\": false" : "\"weight\": 0");
-        if (way.equals("PUT")) {
-            nacos("PUT", "instance?serviceName=ways&ip=127.0.0.9&port=1");
-        } else {
-            run(0, "override ways 127.0.0.9:1 " + way);
-        }
-        assertThat(site.list("ways")).extracting(Instance::getWeight).containsExactly(1.0);
-    }
-
-    @ParameterizedTest
     @CsvSource({"127.0.0.9, 127.0.0.7", "127.0.0.7, 127.0.0.9"})
     void aCorrectedInstanceIsDrainedAndReturnedByEitherAddress(String one, String other) {
         register("moved", "rest");
         run(0, "service set moved --addresses 127.0.0.9=127.0.0.7");
-        for (String end :
-                List.of("undrain moved %s:1", "override moved %s:1 --enabled true", "override moved %s:1 --remove")) {
+        for (String end : List.of("undrain moved %s:1", "override moved %s:1 --enabled true")) {
             run(0, "drain moved " + one + ":1");
             assertThat(site.ports("moved")).isEmpty();
             run(0, end.formatted(other));

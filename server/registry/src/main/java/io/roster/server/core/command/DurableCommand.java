@@ -81,7 +81,8 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     }
 
     /**
-     * Overrides values of an instance. Returns the whole override that is in force afterwards.
+     * Overrides values of an instance. Returns the whole override that is in force afterwards. As a log entry, it
+     * also ends the drains that {@link MetadataView#ends} names, so it is written in another form while there is one.
      *
      * @param patch the values to set; null keeps the value of an earlier override
      * @param condition what must be true, or the command is rejected with NOT_FOUND
@@ -147,10 +148,10 @@ public sealed interface DurableCommand<T extends @Nullable Object> extends Regis
     }
 
     /**
-     * Removes the override of an instance and, unless it has only expired, the drain of this single instance. NOT_FOUND
-     * if there is neither.
+     * Removes the override of an instance; NOT_FOUND if there is none. A log entry without a revision also ends the
+     * drain of this single instance, so the command gets the present revision before it is written.
      *
-     * @param expectedRevision the revision of an expired override, or null to remove any override; the command fails
+     * @param expectedRevision the revision of the override, or null to remove any override; the command fails
      *     with ABORTED if the revision differs
      */
     record RemoveOverride(

@@ -8,7 +8,7 @@ import java.util.Map;
 public record AttributedOverride(InstanceOverride values, OverrideOrigins origins) {
     /** Stands for an instance without an override. */
     public static final AttributedOverride NONE =
-            new AttributedOverride(new InstanceOverride(null, null, null), OverrideOrigins.OPERATOR);
+            new AttributedOverride(InstanceOverride.NONE, OverrideOrigins.OPERATOR);
 
     /** A new map with its {@link OverrideFields}. */
     public Map<String, String> fields() {

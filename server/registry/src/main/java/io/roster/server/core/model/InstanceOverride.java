@@ -19,6 +19,8 @@ public record InstanceOverride(
         @Nullable Double weight,
         @Nullable Map<String, String> metadata) {
 
+    public static final InstanceOverride NONE = new InstanceOverride(null, null, null);
+
     public InstanceOverride {
         metadata = metadata == null ? null : Map.copyOf(metadata);
     }
@@ -41,6 +43,10 @@ public record InstanceOverride(
                 Boolean.FALSE.equals(enabled) && drains.stream().anyMatch(drain -> !drain.keepsListed());
         boolean repeatsWeight = weight != null && weight == 0 && drains.stream().anyMatch(Drain::keepsListed);
         return new InstanceOverride(repeatsDisabled ? null : enabled, repeatsWeight ? null : weight, metadata);
+    }
+
+    public InstanceOverride withoutEnabled() {
+        return new InstanceOverride(null, weight, metadata);
     }
 
     /** Whether {@link #patchedWith} this override replaces one of the {@link OverrideFields}. */

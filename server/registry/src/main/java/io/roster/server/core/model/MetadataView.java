@@ -23,8 +23,8 @@ public final class MetadataView {
     /** The mark of an override that said {@code enabled} before the first drain. */
     private static final String WAS_ENABLED = "roster.drained-was-enabled";
 
-    private static final String OFF = "off";
-    private static final InstanceOverride NONE = new InstanceOverride(null, null, null);
+    /** The value that removes a rule. */
+    public static final String OFF = "off";
 
     private MetadataView() {}
 
@@ -50,7 +50,7 @@ public final class MetadataView {
                 metadata(marked).containsKey(WAS_ENABLED) ? Boolean.TRUE : null,
                 rest.weight(),
                 metadata(rest).isEmpty() ? null : rest.metadata());
-        return own.equals(NONE) ? null : own;
+        return own.equals(InstanceOverride.NONE) ? null : own;
     }
 
     /** The values of a request without the marks that its sender has read and sent back. */
@@ -63,7 +63,7 @@ public final class MetadataView {
 
     /** One override with the effect of an operator's own and of drains. */
     public static InstanceOverride override(@Nullable InstanceOverride own, List<Drain> drains) {
-        InstanceOverride all = own == null ? NONE : own;
+        InstanceOverride all = own == null ? InstanceOverride.NONE : own;
         Map<String, String> marked = new HashMap<>(metadata(withoutMarks(all)));
         if (Boolean.TRUE.equals(all.enabled())) {
             marked.put(WAS_ENABLED, "true");
@@ -82,7 +82,7 @@ public final class MetadataView {
         return all;
     }
 
-    /** Whether setting these values ends a drain, as it replaced the override of a single drained instance. */
+    /** Whether a log entry that sets these values ends a drain. */
     public static boolean ends(InstanceOverride patch, Drain drain) {
         return drain.isSingle()
                 && !drain.isHeld()

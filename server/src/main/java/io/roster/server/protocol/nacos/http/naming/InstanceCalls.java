@@ -6,6 +6,8 @@ import static io.roster.server.protocol.nacos.http.call.NacosCalls.object;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.admin.drain.Deregistrations;
+import io.roster.server.admin.services.OverrideOperations;
+import io.roster.server.admin.services.OverrideRequest;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
@@ -57,6 +59,7 @@ final class InstanceCalls {
     private final InstanceSearch search;
     private final WrittenBackValues writtenBack;
     private final WriterUpdates writers;
+    private final OverrideOperations overrides;
 
     InstanceCalls(
             Registry registry,
@@ -78,6 +81,7 @@ final class InstanceCalls {
         this.search = search;
         this.writtenBack = writtenBack;
         this.writers = new WriterUpdates(registry, commands, writtenBack.drains());
+        this.overrides = new OverrideOperations(registry, commands, writtenBack.drains());
     }
 
     void register(Exchange exchange, ServiceName service) {
@@ -193,8 +197,8 @@ final class InstanceCalls {
     }
 
     /**
-     * Overrides all values of an instance: absent ones become the default. As with Nacos, the instance need not be
-     * registered yet.
+     * Overrides all values of an instance: absent ones become the default, unless the instance is drained. As with
+     * Nacos, the instance need not be registered yet.
      */
     void replace(Exchange exchange, ServiceName service) {
         Instance instance = reader.instance(exchange.parameters());
@@ -204,7 +208,7 @@ final class InstanceCalls {
                     "service not found, namespace: " + service.namespace() + ", service: " + GroupedName.of(service)
                             + "; " + InstanceSearch.text(service, instance.key()) + " is not registered");
         }
-        InstanceOverride given = new InstanceOverride(instance.isEnabled(), instance.weight(), instance.metadata());
+        InstanceOverride all = new InstanceOverride(instance.isEnabled(), instance.weight(), instance.metadata());
         boolean hasCluster = reader.hasCluster(exchange.parameters());
         InstanceKey key = search.meantByOperator(exchange, service, instance.key());
         exchange.answerWhen(
@@ -212,22 +216,28 @@ final class InstanceCalls {
                 claims -> {
                     ClaimView found = InstanceSearch.find(claims, key, hasCluster);
                     InstanceKey listed = found == null ? key : found.effective().key();
+                    boolean isDrained =
+                            !writtenBack.drainsOf(service, listed, found).isEmpty();
+                    InstanceOverride given = isDrained ? namedValues(exchange.parameters()) : all;
                     override(exchange, new SetOverride(service, listed, given, SetOverride.Condition.ALWAYS), found);
                 });
     }
 
     /** Overrides the given values of an instance. */
     void patch(Exchange exchange, ServiceName service) {
-        Parameters parameters = exchange.parameters();
-        boolean hasEnabled = parameters.has("enabled") || parameters.has("enable");
-        InstanceOverride patch = new InstanceOverride(
-                hasEnabled ? (Boolean) parameters.flag("enabled", "enable", true) : null,
-                reader.weight(parameters),
-                reader.metadata(parameters));
+        InstanceOverride patch = namedValues(exchange.parameters());
         search.find(exchange, service, found -> {
             InstanceKey key = found.effective().key();
             override(exchange, new SetOverride(service, key, patch, SetOverride.Condition.INSTANCE_REGISTERED), found);
         });
+    }
+
+    private InstanceOverride namedValues(Parameters parameters) {
+        boolean hasEnabled = parameters.has("enabled") || parameters.has("enable");
+        return new InstanceOverride(
+                hasEnabled ? (Boolean) parameters.flag("enabled", "enable", true) : null,
+                reader.weight(parameters),
+                reader.metadata(parameters));
     }
 
     private void override(Exchange exchange, SetOverride given, @Nullable ClaimView found) {
@@ -237,9 +247,13 @@ final class InstanceCalls {
         }
         InstanceOverride meant = writtenBack.meant(exchange, given.service(), given.key(), found, given.patch());
         SetOverride command = new SetOverride(given.service(), given.key(), meant, given.condition());
-        NacosError absent = InstanceSearch.notRegistered(command.service(), command.key(), true);
-        NacosCalls.execute(
-                commands, exchange, command, Map.of(RegistryException.Code.NOT_FOUND, () -> exchange.fail(absent)));
+        exchange.answerWhenDone(overrides.set(exchange.caller(), OverrideRequest.of(command)), failure -> {
+            if (failure instanceof RegistryException refusal && refusal.code() == RegistryException.Code.NOT_FOUND) {
+                throw InstanceSearch.notRegistered(command.service(), command.key(), true);
+            }
+            Futures.rethrow(failure);
+            exchange.data("ok");
+        });
     }
 
     /** One instance, disabled or not. */

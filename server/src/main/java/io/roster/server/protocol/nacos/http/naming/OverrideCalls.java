@@ -65,6 +65,7 @@ final class OverrideCalls {
         boolean hasCluster = reader.hasCluster(exchange.parameters());
         exchange.answerWhen(serviceOperations.overrides(exchange.caller(), service), overrides -> {
             List<InstanceKey> found = overrides.stream()
+                    .filter(each -> each.override() != null)
                     .map(DurableDrains.Entry::key)
                     .filter(each -> hasCluster ? each.isSame(key) : each.isAt(key))
                     .toList();

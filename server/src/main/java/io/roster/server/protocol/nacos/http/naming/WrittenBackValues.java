@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.naming;
 
+import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -12,6 +13,8 @@ import io.roster.server.protocol.nacos.http.call.RouteGroups;
 import io.roster.server.storage.raft.DurableDrains;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Parameters;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,11 +40,20 @@ record WrittenBackValues(RouteGroups groups, Registry registry, DurableDrains dr
         if (!namesSeveralValues(exchange.parameters())) {
             return given;
         }
-        return given.withoutEffectOf(
-                found == null
-                        ? drains.entry(service, registry.instanceNames().stored(service, key))
-                                .drains()
-                        : found.drains());
+        InstanceOverride meant = given.withoutEffectOf(drainsOf(service, key, found));
+        // An instance that a drain keeps listed is shown as enabled, and that value would end the drain.
+        boolean repeatsEnabled = Boolean.TRUE.equals(given.enabled())
+                && !Objects.equals(given.weight(), meant.weight())
+                && (found == null || found.effective().isEnabled());
+        return repeatsEnabled ? meant.withoutEnabled() : meant;
+    }
+
+    /** @param found null if the instance is not registered */
+    List<Drain> drainsOf(ServiceName service, InstanceKey key, @Nullable ClaimView found) {
+        return found == null
+                ? drains.entry(service, registry.instanceNames().stored(service, key))
+                        .drains()
+                : found.drains();
     }
 
     /**
