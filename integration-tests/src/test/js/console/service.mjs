@@ -90,6 +90,20 @@ await press(dialog, 'Enable');
 await closed();
 assert.equal(await listed(), 12);
 assert.equal((await overrideOf('10.0.0.2')).weight, 5);
+assert.equal((await overrideOf('10.0.0.2')).enabled, undefined);
+
+// The removal of an override leaves the drain.
+await call('Operator/Drain', { instance: { ip: '10.0.0.2', port: 8080 } });
+await see(/^drained$/);
+await press(page, 'Remove override');
+await press(dialog, 'Remove override');
+await closed();
+assert.equal((await overrideOf('10.0.0.2')).weight, undefined);
+assert.equal(await listed(), 11);
+await press(page, 'Enable');
+await press(dialog, 'Enable');
+await closed();
+assert.equal(await overrideOf('10.0.0.2'), undefined);
 
 // A change of one key keeps the others.
 await override('10.0.0.1', { metadata: { team: 'shop' } });

@@ -10,7 +10,7 @@ import { t } from './text.js';
  * @typedef {{ ip: string, port: number, cluster: string }} InstanceKey
  * @typedef {{ enabled?: boolean, weight?: number, metadata?: Record<string, string> }} Values
  * @typedef {InstanceKey & Values & { healthy?: boolean, ephemeral?: boolean }} Instance
- * @typedef {Values & { drains?: string[] }} Override
+ * @typedef {Values & { drains?: string[], withoutDrains?: Values }} Override
  * @typedef {{ instance: Instance, override?: Override, clientId?: string, newest?: boolean, held?: boolean,
  *   health?: string, sinceHeartbeatMs?: string,
  *   slowStartPercent?: number, states?: State[], zone?: string }} Claim
@@ -36,6 +36,8 @@ export function rowOf(claim) {
     health,
     healthy: health === 'HEALTH_HEALTHY',
     metadata: { ...instance.metadata, ...override.metadata },
+    // What an edit is based on.
+    overridden: override.withoutDrains ?? { enabled: override.enabled, weight: override.weight, metadata: override.metadata },
     isDrained: Boolean(override.drains),
     // Those of hosts, zones and applications. Only undrain ends them.
     drains: (override.drains ?? []).filter((each) => each !== 'instance'),
@@ -46,7 +48,7 @@ export function rowOf(claim) {
 export const pairs = (entries) => Object.entries(entries).filter(([, value]) => value !== undefined)
   .map(([key, value]) => `${key}=${value}`).sort();
 
-/** @param {Override} override */
+/** @param {Values} override */
 export const overrideText = ({ enabled, weight, metadata = {} }) =>
   [...pairs({ enabled, weight }), ...pairs(metadata)].join(' ');
 
@@ -57,58 +59,44 @@ export async function readRows(service) {
   return claims.map(rowOf);
 }
 
-/** @param {Service} service @param {Row} shown @returns {Promise<Row>} */
-async function readAgain(service, shown) {
-  const current = (await readRows(service)).find((each) => each.key === shown.key);
-  if (!current) throw new Error(t('The instance is no longer registered.'));
-  return current;
-}
-
-/** @param {Override} current */
-const conflict = (current) => new Error(
-  t('Someone else has changed the override: {0}. Close the dialog and check it.', overrideText(current) || '-'));
-
-/** @param {Row} row */
-const isOnlyDisabled = ({ instance, override }) =>
-  (instance.enabled ?? true) && override.weight === undefined && !override.metadata;
+/**
+ * The server rejects the request if it would replace a value that the row has not shown.
+ * @param {Service} service @param {Row} shown
+ */
+const editOf = (service, shown) => ({ service, instance: shown.instanceKey, expected: shown.overridden });
 
 /**
- * Returns the decision to the application, unless that has disabled the instance or more is overridden.
+ * Ends the drain that the row has shown, and returns the decision to the application. Only an instance that is not
+ * drained is enabled against its application.
  * @param {Service} service @param {Row} shown
  */
 export async function enable(service, shown) {
-  const current = await readAgain(service, shown);
-  const instance = shown.instanceKey;
-  if (current.drains.length) throw new Error(t('Drained: {0}', current.drains.join(', ')));
-  if (current.isDrained && !shown.isDrained) throw conflict(current.override);
-  if (isOnlyDisabled(shown) && isOnlyDisabled(current)) {
-    await call('Operator/RemoveOverride', { service, instance });
-    return;
+  const isDisabledByApplication = shown.instance.enabled === false;
+  const beatsApplication = isDisabledByApplication && !shown.isDrained;
+  if (beatsApplication || shown.overridden.enabled === false) {
+    const values = beatsApplication ? { enabled: true } : { clearEnabled: true };
+    const { drains } = await call('Operator/SetOverride', { ...editOf(service, shown), ...values });
+    if (drains && !shown.isDrained) throw new Error(t('Drained: {0}', drains.join(', ')));
   }
-  const { drains } = shown.enabled && current.enabled
-    ? shown.override
-    : await call('Operator/SetOverride', { service, instance, enabled: true });
-  // A drain that is held, or that keeps its instance listed, outlasts the override.
-  if (drains) await call('Drains/Undrain', { selector: { instance: { service, key: instance } } });
+  if (!shown.isDrained) return;
+  const { services = [] } = await call('Drains/Undrain', { selector: { instance: { service, key: shown.instanceKey } } });
+  if (isDisabledByApplication && !shown.overridden.enabled) {
+    throw new Error(t('The drain has ended, but the application has disabled the instance. To override that, close the dialog and choose Enable again.'));
+  }
+  if (services[0]?.problem) throw new Error(services[0].problem);
 }
 
 /** @param {Service} service @param {Row} shown */
 export async function removeOverride(service, shown) {
-  const { override, isDrained } = await readAgain(service, shown);
-  if (overrideText(override) !== overrideText(shown.override) || isDrained !== shown.isDrained) {
-    throw conflict(override);
-  }
-  await call('Operator/RemoveOverride', { service, instance: shown.instanceKey });
+  await call('Operator/RemoveOverride', editOf(service, shown));
 }
 
 /** Sends only the fields that are filled in. @param {Service} service @param {Row} shown @param {Fields} fields */
 export async function change(service, shown, { weight, key, value }) {
   if (!key && (value || !weight)) throw new Error(t('Enter a weight, or a metadata key with its value.'));
-  const { override } = await readAgain(service, shown);
-  if ((weight && ![shown.override.weight, Number(weight)].includes(override.weight))
-    || (key && ![shown.override.metadata?.[key], value].includes(override.metadata?.[key]))) {
-    throw conflict(override);
-  }
-  const request = { service, instance: shown.instanceKey, weight: weight ? Number(weight) : undefined };
-  await call('Operator/SetOverride', { ...request, addedMetadata: key ? { [key]: value } : undefined });
+  await call('Operator/SetOverride', {
+    ...editOf(service, shown),
+    weight: weight ? Number(weight) : undefined,
+    addedMetadata: key ? { [key]: value } : undefined,
+  });
 }

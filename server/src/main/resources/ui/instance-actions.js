@@ -87,8 +87,8 @@ export const actions = [
   },
   {
     title: t('Remove override'),
-    effect: t('The registered values apply again.'),
-    appliesTo: (row) => overrideText(row.override) !== '' && !row.drains.length,
+    effect: t('The registered values apply again. Drains stay.'),
+    appliesTo: (row) => overrideText(row.overridden) !== '',
     run: removeOverride,
     stopsTraffic: ({ instance }) => instance.enabled === false || instance.weight === 0,
   },

@@ -64,7 +64,7 @@ function badge(each) {
 function state(row) {
   const notes = [
     !row.newest && t('hidden by a newer registration'),
-    row.enabled && overrideText(row.override) && t('overridden'),
+    row.enabled && overrideText(row.overridden) && t('overridden'),
     row.instance.ephemeral === false && t('persistent'),
   ];
   return html`<span class=${row.healthy ? 'health' : 'health failing'}>

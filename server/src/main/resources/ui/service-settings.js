@@ -31,12 +31,11 @@ const valueIn = (summary, key) =>
  * Changes settings, unless the summary is outdated. An empty value ends its rule.
  * @param {Summary} summary @param {import('./claims.js').Fields} values @returns {Promise<Summary>}
  */
-export function saveSettings({ service, declaration, settingsRevision }, { threshold, ...rules }) {
-  const entries = Object.entries({ ...declaration?.metadata, ...rules }).filter(([key]) => rules[key] !== '');
+export function saveSettings({ service, settingsRevision }, { threshold, ...rules }) {
   return call('Operator/SetService', {
     service,
     protectionThreshold: threshold ? Number(threshold) : undefined,
-    declaration: Object.keys(rules).length ? { ...declaration, metadata: Object.fromEntries(entries) } : undefined,
+    rules: Object.fromEntries(Object.entries(rules).map(([key, value]) => [key, value || 'off'])),
     expectedRevision: settingsRevision ?? 0,
   });
 }
