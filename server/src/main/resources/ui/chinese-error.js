@@ -33,6 +33,8 @@ export default {
   TRY_LATER: '请稍后重试',
   TRY_LATER_OR_UNCHECKED: '请稍后重试，或跳过检查',
   TRY_IN_SECONDS: '{0}；请在 {1} 秒后重试',
+  CHANGED_SINCE_READ: '未保存任何内容：{0} 在读取之后已被修改或删除。请重新读取后再修改',
+  KEEP_OR_CLEAR: '未做任何修改：不带任何值的请求既可能是保留 {0} 的权限，也可能是全部移除。若要保留，请指明要修改的内容；若要移除，请设置 clear_permissions，或在命令中使用 --clear-permissions',
   REMOVE_SOME: '请删除一部分',
   REMOVE_SOME_ACCOUNTS: '请删除一部分，或在用户文件中定义',
   DOES_NOT_EXIST: '{0} 不存在',

@@ -86,6 +86,9 @@ final class CommandsPage {
         The commands need a server of Roster 0.9 or newer. An older one would ignore options such as `--dry-run`, so a
         command exits with 1 before it sends them. Use the `roster` command of that server's own release instead.
 
+        A server of 0.9 empties the fields that `user set` and `namespace create` omit. If that would lose a value, the command
+        exits with 1 and changes nothing.
+
         ## Output for scripts
 
         Tables and sentences are for people, and may change between releases. In scripts, use `-o json` or `-o yaml`. Both have

@@ -19,6 +19,8 @@ public final class RegistryException extends RuntimeException {
     public enum Code {
         INVALID_ARGUMENT,
         NOT_FOUND,
+        /** A request that may only create its subject has found it. */
+        ALREADY_EXISTS,
         FAILED_PRECONDITION,
         /** The subject has changed since the caller has read it. */
         ABORTED,
@@ -84,6 +86,11 @@ public final class RegistryException extends RuntimeException {
     /** A refusal with {@link Code#NOT_FOUND}. */
     public static RegistryException notFound(CharSequence message) {
         return of(Code.NOT_FOUND, message);
+    }
+
+    /** A refusal with {@link Code#ALREADY_EXISTS}. */
+    public static RegistryException alreadyExists(CharSequence message) {
+        return of(Code.ALREADY_EXISTS, message);
     }
 
     /** A refusal with {@link Code#FAILED_PRECONDITION}. */

@@ -35,6 +35,10 @@ public enum ErrorText implements Template {
     TRY_LATER("try again later"),
     TRY_LATER_OR_UNCHECKED("try again later, or skip the check"),
     TRY_IN_SECONDS("{0}; try again in {1} s"),
+    CHANGED_SINCE_READ(
+            "nothing was saved: {0} was changed or deleted after it was read. Read it again, and repeat your change"),
+    KEEP_OR_CLEAR(
+            "nothing was changed: a request without a value could keep the permissions of {0}, or remove them all. To keep them, name what should change. To remove them, set clear_permissions, or --clear-permissions in a command"),
     REMOVE_SOME("remove some"),
     REMOVE_SOME_ACCOUNTS("remove some, or define them in the users file"),
     DOES_NOT_EXIST("{0} does not exist"),

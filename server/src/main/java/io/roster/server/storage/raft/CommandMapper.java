@@ -166,10 +166,14 @@ final class CommandMapper {
     static StoredCommand.Builder stored(NamespaceCommand command) {
         StoredCommand.Builder stored = StoredCommand.newBuilder();
         if (command instanceof NamespaceCommand.Put put) {
-            return stored.setPutNamespace(StoredNamespaceChange.newBuilder()
+            StoredNamespaceChange.Builder change = StoredNamespaceChange.newBuilder()
                     .setNamespace(StoredMapper.namespace(put.namespace()))
                     .setRemovesParent(put.removesParent())
-                    .setCondition(stored(put.condition())));
+                    .setCondition(stored(put.condition()));
+            if (put.expected() != null) {
+                change.setExpected(StoredMapper.namespace(put.expected()));
+            }
+            return stored.setPutNamespace(change);
         }
         return stored.setRemoveNamespace(command.id());
     }
@@ -239,7 +243,10 @@ final class CommandMapper {
         }
         StoredNamespaceChange put = stored.getPutNamespace();
         return new NamespaceCommand.Put(
-                StoredMapper.namespace(put.getNamespace()), condition(put.getCondition()), put.getRemovesParent());
+                StoredMapper.namespace(put.getNamespace()),
+                condition(put.getCondition()),
+                put.getRemovesParent(),
+                put.hasExpected() ? StoredMapper.namespace(put.getExpected()) : null);
     }
 
     static AccountCommand accountCommand(StoredCommand stored) {

@@ -12,7 +12,6 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.ContentStore;
 import io.roster.server.config.HistoryLimits;
-import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Lineage;
@@ -174,15 +173,8 @@ final class DurableState implements DurableData {
     /** Applies a command about namespaces; see {@link DurableServices#apply}. */
     synchronized void apply(NamespaceCommand command) {
         othersDigest = null;
-        boolean exists = namespaces.containsKey(command.id());
         if (command instanceof NamespaceCommand.Put put) {
-            if (put.condition() == DeclareService.Condition.NEW && exists) {
-                throw RegistryException.precondition(
-                        ErrorText.EXISTS_ALREADY.of(CommonText.NAMESPACE.of(command.id())));
-            }
-            if (put.condition() == DeclareService.Condition.EXISTING && !exists) {
-                throw noNamespace(command.id());
-            }
+            put.check(namespaces.get(put.id()));
             String parent = put.namespace().parent();
             if (!parent.isEmpty()) {
                 lineage().checkParent(command.id(), parent);

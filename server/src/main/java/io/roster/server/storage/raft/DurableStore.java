@@ -332,7 +332,9 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public CompletableFuture<Void> execute(NamespaceCommand command, long requestKey) {
-        return submit(CommandMapper.stored(command).setRequestKey(requestKey)).thenRun(() -> {});
+        return NamespacePreconditions.forCluster(command, this)
+                .thenCompose(known -> submit(CommandMapper.stored(known).setRequestKey(requestKey)))
+                .thenRun(() -> {});
     }
 
     @Override

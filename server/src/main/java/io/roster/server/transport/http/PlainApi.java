@@ -75,7 +75,7 @@ public final class PlainApi implements HttpApi {
         int status = switch (refusal.code()) {
             case INVALID_ARGUMENT, FAILED_PRECONDITION, UNIMPLEMENTED -> 400;
             case NOT_FOUND -> 404;
-            case ABORTED -> 409;
+            case ALREADY_EXISTS, ABORTED -> 409;
             case RESOURCE_EXHAUSTED, UNAVAILABLE -> 503;
             case INTERNAL -> 500;
             case UNAUTHENTICATED, PERMISSION_DENIED -> 403;

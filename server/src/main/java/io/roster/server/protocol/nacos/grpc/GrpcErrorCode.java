@@ -36,7 +36,7 @@ final class GrpcErrorCode {
         return switch (refusal.code()) {
             case INVALID_ARGUMENT, FAILED_PRECONDITION -> INVALID_PARAM;
             case NOT_FOUND -> NOT_FOUND;
-            case ABORTED -> CONFLICT;
+            case ALREADY_EXISTS, ABORTED -> CONFLICT;
             case RESOURCE_EXHAUSTED -> OVER_THRESHOLD;
             case UNAVAILABLE -> UNREGISTERED;
             case UNIMPLEMENTED -> NOT_IMPLEMENTED;

@@ -14,7 +14,7 @@ public final class ReplyCodes {
         return switch (code) {
             case INVALID_ARGUMENT -> Reply.Code.CODE_INVALID_ARGUMENT;
             case NOT_FOUND -> Reply.Code.CODE_NOT_FOUND;
-            case FAILED_PRECONDITION, ABORTED -> Reply.Code.CODE_FAILED_PRECONDITION;
+            case FAILED_PRECONDITION, ALREADY_EXISTS, ABORTED -> Reply.Code.CODE_FAILED_PRECONDITION;
             case RESOURCE_EXHAUSTED -> Reply.Code.CODE_RESOURCE_EXHAUSTED;
             case UNAVAILABLE -> Reply.Code.CODE_UNAVAILABLE;
             case UNIMPLEMENTED -> Reply.Code.CODE_UNIMPLEMENTED;

@@ -37,7 +37,7 @@ public final class NacosError extends HttpError {
             case INVALID_ARGUMENT -> badRequest(codeOf(refusal.field()), text);
             case NOT_FOUND -> notFound(text);
             case FAILED_PRECONDITION -> badRequest(ErrorCode.RESOURCE_CONFLICT, text);
-            case ABORTED -> of(409, ErrorCode.RESOURCE_CONFLICT, text);
+            case ALREADY_EXISTS, ABORTED -> of(409, ErrorCode.RESOURCE_CONFLICT, text);
             case RESOURCE_EXHAUSTED, UNAVAILABLE -> new NacosError(503, ErrorCode.SERVER, text, refusal.retryAfterMs());
             case UNIMPLEMENTED -> badRequest(ErrorCode.INSTANCE, text);
             case INTERNAL -> of(500, ErrorCode.SERVER, text);
