@@ -15,11 +15,14 @@ import io.roster.proto.v1.RevokeLoginsRequest;
 import io.roster.proto.v1.RevokeLoginsResponse;
 import io.roster.proto.v1.SetUserRequest;
 import io.roster.proto.v1.SetUserResponse;
+import io.roster.proto.v1.SetUserRoleRequest;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditDetails;
 import io.roster.server.security.authentication.Accounts;
 import io.roster.server.security.authentication.LoginRevoker;
+import io.roster.server.security.authentication.Permissions;
+import io.roster.server.security.authentication.Precondition;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Grant.Scope;
 import io.roster.server.security.principal.PrincipalView;
@@ -30,6 +33,7 @@ import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,16 +63,7 @@ public final class AccessCalls {
                                 .addAllWarnings(
                                         CredentialWarnings.encode(warnings.ofAccount(user.getName(), unreached)))
                                 .build()));
-        methods.empty(OperatorGrpc.getSetUserRoleMethod(), (request, caller) -> {
-            String name = request.getRole().getName();
-            var grants = grants(name, request.getRole().getGrantsList());
-            return operations.change(
-                    caller,
-                    "SetUserRole",
-                    name,
-                    AuditDetails.of(grants, List.of()),
-                    editor -> editor.editRole(name, present -> grants));
-        });
+        methods.empty(OperatorGrpc.getSetUserRoleMethod(), (request, caller) -> setRole(operations, request, caller));
         methods.empty(
                 OperatorGrpc.getDeleteUserRoleMethod(),
                 (role, caller) -> operations.change(
@@ -94,7 +89,10 @@ public final class AccessCalls {
     private static CompletableFuture<SetUserResponse> setUser(
             AccessOperations operations, SetUserRequest user, Caller caller) {
         String name = user.getName();
-        var grants = grants(name, user.getGrantsList());
+        Permissions permissions =
+                permissions(name, user.getGrantsList(), user.getRolesList(), user.getClearPermissions());
+        Precondition precondition =
+                new Precondition(user.getCreateOnly(), user.hasExpectedRevision() ? user.getExpectedRevision() : null);
         String password = user.hasPassword() ? user.getPassword() : null;
         boolean replacesPassword = password != null && operations.isDurable(name);
         return operations
@@ -102,8 +100,8 @@ public final class AccessCalls {
                         caller,
                         "SetUser",
                         name,
-                        AuditDetails.of(grants, user.getRolesList()),
-                        editor -> editor.setUser(name, password, grants, user.getRolesList()))
+                        details(permissions),
+                        editor -> editor.setUser(name, password, permissions, precondition))
                 .thenApply(unreached -> {
                     SetUserResponse.Builder response = SetUserResponse.newBuilder();
                     List<Sentence> warnings = operations.warnings().ofAccount(name, unreached);
@@ -114,6 +112,40 @@ public final class AccessCalls {
                     return response.addAllWarnings(CredentialWarnings.encode(warnings))
                             .build();
                 });
+    }
+
+    private static CompletableFuture<List<Sentence>> setRole(
+            AccessOperations operations, SetUserRoleRequest request, Caller caller) {
+        String name = request.getRole().getName();
+        Permissions permissions =
+                permissions(name, request.getRole().getGrantsList(), List.of(), request.getClearPermissions());
+        Precondition precondition = new Precondition(
+                request.getCreateOnly(), request.hasExpectedRevision() ? request.getExpectedRevision() : null);
+        return operations.change(
+                caller,
+                "SetUserRole",
+                name,
+                details(permissions),
+                editor -> editor.setRole(name, permissions == null ? null : permissions.grants(), precondition));
+    }
+
+    /** Null if the request does not name the permissions. */
+    private static @Nullable Permissions permissions(
+            String name, List<Grant> grants, List<String> roles, boolean clears) {
+        Permissions named = new Permissions(grants(name, grants), roles);
+        if (clears && !named.isEmpty()) {
+            throw RegistryException.invalid("clear_permissions", true, "false together with grants or roles");
+        }
+        return clears || !named.isEmpty() ? named : null;
+    }
+
+    private static List<String> details(@Nullable Permissions permissions) {
+        if (permissions == null) {
+            return List.of();
+        }
+        return permissions.isEmpty()
+                ? List.of("no permissions")
+                : AuditDetails.of(permissions.grants(), permissions.roles());
     }
 
     private static CompletableFuture<RevokeLoginsResponse> revoke(
@@ -143,6 +175,7 @@ public final class AccessCalls {
         for (var role : accounts.roles()) {
             response.addRolesBuilder()
                     .setName(role.name())
+                    .setRevision(role.revision())
                     .addAllGrants(Lists.transform(role.grants(), AccessCalls::message));
         }
         return response.build();
@@ -153,7 +186,8 @@ public final class AccessCalls {
                 .setName(view.name())
                 .setKind(Principal.Kind.valueOf("KIND_" + view.kind().name()))
                 .addAllRoles(view.roles())
-                .setInUsersFile(view.isInFile());
+                .setInUsersFile(view.isInFile())
+                .setRevision(view.revision());
         view.grants().forEach(grant -> message.addGrants(message(grant)));
         return message.build();
     }

@@ -32,6 +32,14 @@ public record Account(
         return new Account(name, kind, secret, grants, next, revision);
     }
 
+    Permissions permissions() {
+        return new Permissions(grants, roles);
+    }
+
+    Account withPermissions(Permissions next) {
+        return new Account(name, kind, secret, next.grants(), next.roles(), revision);
+    }
+
     Account withRevision(long next) {
         return new Account(name, kind, secret, grants, roles, next);
     }

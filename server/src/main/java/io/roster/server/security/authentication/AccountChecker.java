@@ -33,8 +33,12 @@ final class AccountChecker {
         return grants;
     }
 
+    static Permissions checked(Permissions permissions) {
+        return new Permissions(checked(permissions.grants()), checkedRoles(permissions.roles()));
+    }
+
     /** Checks only the size; whether the roles exist is decided when the command is applied. */
-    static List<String> checkedRoles(List<String> roles) {
+    private static List<String> checkedRoles(List<String> roles) {
         if (roles.size() > MAX_ROLES || roles.stream().anyMatch(role -> role.length() > MAX_NAME_LENGTH)) {
             throw RegistryException.invalid("roles", "too large", "at most " + MAX_ROLES + " role names");
         }

@@ -11,6 +11,7 @@ import io.roster.server.security.principal.Principal;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -132,44 +133,53 @@ public final class AccountEditor {
     }
 
     /**
-     * Creates a user, or replaces one of the durable data.
+     * Creates a user, or changes one of the durable data. A concurrent change of the other field is kept.
      *
      * @param password null to keep the present password
+     * @param permissions null to keep the present grants and roles
      */
     public CompletableFuture<Void> setUser(
-            String name, @Nullable String password, List<Grant> grants, List<String> roles) {
+            String name, @Nullable String password, @Nullable Permissions permissions, Precondition precondition) {
         CompletableFuture<@Nullable String> hash = password == null
                 ? CompletableFuture.completedFuture(null)
                 : hash(password).thenApply(done -> done);
         return hash.thenCompose(secret -> changeDurable(name, () -> {
             Account present = find(name);
-            if (present == null) {
-                checkNew(name);
-                if (secret == null) {
-                    throw RegistryException.invalid("password", "", ErrorText.NEW_PASSWORD.of());
-                }
-            } else if (present.kind() != PrincipalView.Kind.USER) {
-                throw RegistryException.invalid("name", name, "a name that no token has");
-            }
-            String kept = present == null ? "" : present.secret();
-            return new AccountCommand.PutAccount(new Account(
-                    name,
-                    PrincipalView.Kind.USER,
-                    secret == null ? kept : secret,
-                    AccountChecker.checked(grants),
-                    AccountChecker.checkedRoles(roles),
-                    present == null ? 0 : present.revision()));
+            precondition.check(ErrorText.ACCOUNT.of(name), present == null ? 0 : present.revision());
+            Account user = present == null ? newUser(name, secret) : present;
+            return new AccountCommand.PutAccount(changed(user, secret, permissions));
         }));
+    }
+
+    private Account newUser(String name, @Nullable String secret) {
+        checkNew(name);
+        if (secret == null) {
+            throw RegistryException.invalid("password", "", ErrorText.NEW_PASSWORD.of());
+        }
+        return new Account(name, PrincipalView.Kind.USER, secret, List.of(), List.of(), 0);
+    }
+
+    private static Account changed(Account user, @Nullable String secret, @Nullable Permissions permissions) {
+        if (user.kind() != PrincipalView.Kind.USER) {
+            throw RegistryException.invalid("name", user.name(), "a name that no token has");
+        }
+        if (secret == null && permissions == null && !user.permissions().isEmpty()) {
+            throw keepOrClear(CommonText.USER.of(user.name()));
+        }
+        Account next = secret == null ? user : user.withSecret(secret);
+        return permissions == null ? next : next.withPermissions(AccountChecker.checked(permissions));
+    }
+
+    /** On the wire, an empty list of grants looks like an omitted one. */
+    private static RegistryException keepOrClear(Sentence subject) {
+        return RegistryException.of(RegistryException.Code.INVALID_ARGUMENT, ErrorText.KEEP_OR_CLEAR.of(subject));
     }
 
     /** Creates a user; ABORTED if the name is in use. */
     public CompletableFuture<Void> createUser(String name, String password) {
         return hash(password)
-                .thenCompose(hash -> checkFiles(name).thenCompose(absent -> {
-                    checkNew(name);
-                    return execute(new AccountCommand.PutAccount(
-                            new Account(name, PrincipalView.Kind.USER, hash, List.of(), List.of(), 0)));
-                }));
+                .thenCompose(hash -> checkFiles(name)
+                        .thenCompose(absent -> execute(new AccountCommand.PutAccount(newUser(name, hash)))));
     }
 
     /** Creates or replaces a user of the durable data with the hash and the roles that it has in another registry. */
@@ -255,12 +265,32 @@ public final class AccountEditor {
         });
     }
 
+    /**
+     * Creates a role or replaces its grants.
+     *
+     * @param grants null if the request names none, which is an INVALID_ARGUMENT for a role that has some
+     */
+    public CompletableFuture<Void> setRole(String name, @Nullable List<Grant> grants, Precondition precondition) {
+        return editRole(name, precondition, present -> {
+            if (grants == null && !present.isEmpty()) {
+                throw keepOrClear(CommonText.ROLE.of(name));
+            }
+            return grants == null ? present : grants;
+        });
+    }
+
     /** Creates a role or changes its grants. */
     public CompletableFuture<Void> editRole(String name, Function<List<Grant>, List<Grant>> change) {
+        return editRole(name, Precondition.NONE, change);
+    }
+
+    private CompletableFuture<Void> editRole(
+            String name, Precondition precondition, Function<List<Grant>, List<Grant>> change) {
         return retried(() -> {
             AccountChecker.checkName(name);
             UserRole present = accounts().role(name);
             UserRole role = present == null ? new UserRole(name, List.of(), 0) : present;
+            precondition.check(CommonText.ROLE.of(name), role.revision());
             return new AccountCommand.PutRole(role.withGrants(AccountChecker.checked(change.apply(role.grants()))));
         });
     }

@@ -308,8 +308,9 @@ public final class UserDirectory {
     private PrincipalView view(Principal principal) {
         Account account = accounts.get(principal.name());
         return account == null
-                ? new PrincipalView(principal.name(), kind(principal), principal.grants(), List.of(), true)
-                : new PrincipalView(principal.name(), account.kind(), account.grants(), account.roles(), false);
+                ? new PrincipalView(principal.name(), kind(principal), principal.grants(), List.of(), true, 0)
+                : new PrincipalView(
+                        principal.name(), account.kind(), account.grants(), account.roles(), false, account.revision());
     }
 
     private PrincipalView.Kind kind(Principal principal) {

@@ -11,8 +11,10 @@ import java.util.List;
  * @param grants its own grants, without those of its roles
  * @param roles the names of its {@link UserRole}s
  * @param isInFile whether it is in the users file; if not, it is durable data
+ * @param revision that of the durable account; 0 in the users file
  */
-public record PrincipalView(String name, Kind kind, List<Grant> grants, List<String> roles, boolean isInFile) {
+public record PrincipalView(
+        String name, Kind kind, List<Grant> grants, List<String> roles, boolean isInFile, long revision) {
 
     /** How it proves who it is. */
     public enum Kind {

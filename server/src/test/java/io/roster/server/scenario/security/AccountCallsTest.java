@@ -111,6 +111,7 @@ class AccountCallsTest {
         assertThat(operator()
                         .listPrincipals(ListPrincipalsRequest.getDefaultInstance())
                         .getPrincipalsList())
+                .map(each -> each.toBuilder().clearRevision().build())
                 .contains(Principal.newBuilder()
                         .setName("developer")
                         .setKind(Principal.Kind.KIND_USER)
@@ -123,7 +124,11 @@ class AccountCallsTest {
                         .setNewPassword("second")
                         .build());
         list(login("developer", "second"));
-        setDeveloper("");
+        operator()
+                .setUser(SetUserRequest.newBuilder()
+                        .setName("developer")
+                        .setClearPermissions(true)
+                        .build());
         assertThat(refusal(() -> list(login("developer", "second")))).isEqualTo(Status.Code.PERMISSION_DENIED);
         operator()
                 .deleteUser(DeleteUserRequest.newBuilder().setName("developer").build());

@@ -111,7 +111,7 @@ class PasswordChangeTest {
     @Test
     void aFloodOfNewPasswordsIsRejectedAndLeavesRoomForLogins() {
         List<CompletableFuture<Void>> flood = IntStream.range(0, 400)
-                .mapToObj(i -> access.editor().setUser("user" + i, "secret", List.of(), List.of()))
+                .mapToObj(i -> access.editor().setUser("user" + i, "secret", null, Precondition.NONE))
                 .toList();
 
         login("deployer", "secret").join();
