@@ -48,6 +48,6 @@ class ProdCheckScenarios {
                 .hasMessageNotContaining("failed calls");
 
         site.api().call("Operator/SetService", "{service: %s, protectionThreshold: 0}".formatted(orders));
-        site.api().call("Operator/SetNamespace", "{namespace: {id: 'prod'}}");
+        site.api().call("Operator/SetNamespace", "{namespace: {id: 'prod', description: ''}}");
     }
 }

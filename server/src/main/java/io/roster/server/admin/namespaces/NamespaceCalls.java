@@ -7,14 +7,13 @@ import io.roster.proto.v1.DeleteNamespaceResponse;
 import io.roster.proto.v1.ListNamespacesResponse;
 import io.roster.proto.v1.NamespaceUse;
 import io.roster.proto.v1.OperatorGrpc;
+import io.roster.proto.v1.SetNamespaceRequest;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.core.command.DurableCommand.DeclareService;
-import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
-import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 
 /** The calls of the Operator service about namespaces. Thread: any. */
@@ -39,13 +38,7 @@ public final class NamespaceCalls {
         });
         methods.later(OperatorGrpc.getSetNamespaceMethod(), (request, caller) -> {
             access.authorizeAll(caller, Role.OPERATE, "SetNamespace");
-            Namespace namespace = NativeDecoder.within("namespace", () -> decoder.namespace(request.getNamespace()));
-            boolean removesParent =
-                    request.getNamespace().hasParent() && namespace.parent().isEmpty();
-            NamespaceCommand put = new NamespaceCommand.Put(namespace, DeclareService.Condition.ALWAYS, removesParent);
-            return namespaces
-                    .execute(caller, put)
-                    .thenApply(done -> encoded(namespace.withParent(parentOf(caller, namespace))));
+            return namespaces.set(caller, change(request)).thenApply(NamespaceCalls::encoded);
         });
         methods.later(OperatorGrpc.getGetNamespaceUseMethod(), (request, caller) -> {
             access.authorizeAll(caller, Role.OPERATE, "GetNamespaceUse");
@@ -53,12 +46,32 @@ public final class NamespaceCalls {
         });
         methods.later(OperatorGrpc.getDeleteNamespaceMethod(), (request, caller) -> {
             access.authorizeAll(caller, Role.OPERATE, "DeleteNamespace");
-            NamespaceCommand remove = new NamespaceCommand.Remove(id(request.getId()));
+            String id = id(request.getId());
             // Clients may stop when they lose what they inherit, so they are looked up first.
             return namespaces
-                    .use(remove.id())
-                    .thenCompose(use -> namespaces.execute(caller, remove).thenApply(done -> deleted(use)));
+                    .use(id)
+                    .thenCompose(use -> namespaces.remove(caller, id).thenApply(done -> deleted(use)));
         });
+    }
+
+    private NamespaceChange change(SetNamespaceRequest request) {
+        if (request.getCreateOnly() && request.hasExpected()) {
+            throw RegistryException.invalid("create_only", true, "false together with expected");
+        }
+        var named = request.getNamespace();
+        Namespace values = NativeDecoder.within("namespace", () -> decoder.namespace(named));
+        return new NamespaceChange(
+                values.id(),
+                named.hasName() ? values.name() : null,
+                named.hasDescription() ? values.description() : null,
+                named.hasParent() ? values.parent() : null,
+                request.getCreateOnly() ? DeclareService.Condition.NEW : DeclareService.Condition.ALWAYS,
+                request.hasExpected() ? asRead(request.getExpected()) : null);
+    }
+
+    /** It is only compared, so a limit that was lowered since it was stored does not apply. */
+    private static Namespace asRead(io.roster.proto.v1.Namespace read) {
+        return new Namespace(read.getId(), read.getName(), read.getDescription(), read.getParent());
     }
 
     private String id(String id) {
@@ -74,20 +87,12 @@ public final class NamespaceCalls {
                 : DeleteNamespaceResponse.newBuilder().setUse(use).build();
     }
 
-    /** The parent that a namespace has now, or empty. */
-    private String parentOf(Caller caller, Namespace namespace) {
-        return namespaces.list(caller).stream()
-                .filter(each -> each.id().equals(namespace.id()))
-                .map(Namespace::parent)
-                .findAny()
-                .orElse("");
-    }
-
     private static io.roster.proto.v1.Namespace encoded(Namespace namespace) {
-        var message = io.roster.proto.v1.Namespace.newBuilder()
-                .setId(namespace.id())
-                .setName(namespace.name())
-                .setDescription(namespace.description());
+        var message =
+                io.roster.proto.v1.Namespace.newBuilder().setId(namespace.id()).setName(namespace.name());
+        if (!namespace.description().isEmpty()) {
+            message.setDescription(namespace.description());
+        }
         return (namespace.parent().isEmpty() ? message : message.setParent(namespace.parent())).build();
     }
 }

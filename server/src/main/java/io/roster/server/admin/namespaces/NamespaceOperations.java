@@ -6,10 +6,12 @@ import io.roster.proto.v1.NamespaceUse;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
+import io.roster.server.core.command.DurableCommand.DeclareService;
 import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.audit.AuditLog;
@@ -20,6 +22,7 @@ import io.roster.server.text.ErrorText;
 import io.roster.server.text.Suggestion;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -38,6 +41,12 @@ public final class NamespaceOperations {
     private static final int MAX_NAMESPACES = 1_000;
 
     private static final int MAX_LOGGED_CLIENTS = 10;
+
+    /** How often a change is tried while others change the same namespace. */
+    private static final int ATTEMPTS = 5;
+
+    private static final String PUT = "PutNamespace";
+    private static final String REMOVE = "RemoveNamespace";
 
     private final Namespaces namespaces;
     private final Registry registry;
@@ -64,8 +73,8 @@ public final class NamespaceOperations {
      */
     public List<Namespace> list(Caller caller) {
         TreeMap<String, Namespace> all = new TreeMap<>();
-        registry.namespaces(MAX_NAMESPACES).forEach(id -> all.put(id, new Namespace(id, id, "")));
-        store.configs().namespaces(MAX_NAMESPACES).forEach(id -> all.put(id, new Namespace(id, id, "")));
+        registry.namespaces(MAX_NAMESPACES).forEach(id -> all.put(id, Namespace.plain(id)));
+        store.configs().namespaces(MAX_NAMESPACES).forEach(id -> all.put(id, Namespace.plain(id)));
         namespaces.all().forEach(namespace -> all.put(namespace.id(), namespace));
         all.remove(ServiceName.DEFAULT_NAMESPACE);
         return Stream.concat(
@@ -80,36 +89,76 @@ public final class NamespaceOperations {
     }
 
     /**
-     * Creates, changes or removes a namespace. The default one cannot be changed, and one that has services cannot be
-     * removed (FAILED_PRECONDITION).
+     * Creates a namespace or changes some of its fields, and completes with the result. A concurrent change of another
+     * field is kept. The default namespace cannot be changed (FAILED_PRECONDITION).
      */
-    public CompletableFuture<Void> execute(Caller caller, NamespaceCommand command) {
-        String action = command instanceof NamespaceCommand.Put ? "PutNamespace" : "RemoveNamespace";
+    public CompletableFuture<Namespace> set(Caller caller, NamespaceChange change) {
+        checkPut(caller, change.id());
+        String parent = change.parent();
+        if (parent != null && !parent.isEmpty()) {
+            checkKnown(caller, change.id(), parent);
+        }
+        return audited(caller, PUT, change.id(), write(caller, change, ATTEMPTS))
+                .thenApply(written -> Objects.requireNonNullElse(namespaces.find(change.id()), written));
+    }
+
+    /** Creates a namespace. ALREADY_EXISTS only if an operator has created it, not if it only has services. */
+    public CompletableFuture<Void> create(Caller caller, Namespace namespace) {
+        checkPut(caller, namespace.id());
+        NamespaceCommand put = new NamespaceCommand.Put(namespace, DeclareService.Condition.NEW);
+        return audited(caller, PUT, namespace.id(), namespaces.execute(put));
+    }
+
+    /** Removes a namespace. FAILED_PRECONDITION for the default one, and for one that is not empty. */
+    public CompletableFuture<Void> remove(Caller caller, String id) {
+        checkChange(caller, REMOVE, id);
+        registry.inheritance().lineage().checkChildless(id);
+        checkEmpty(id);
+        return audited(caller, REMOVE, id, namespaces.execute(new NamespaceCommand.Remove(id)))
+                .thenRun(() -> {
+                    // In a stage of its own, so that its failure does not fail the command.
+                    var unused = CompletableFuture.completedFuture(id)
+                            .thenCompose(this::use)
+                            .thenAccept(use -> warnOfClients(id, use));
+                });
+    }
+
+    private void checkChange(Caller caller, String action, String id) {
         access.authorizeAll(caller, Role.OPERATE, action);
-        if (command.id().equals(ServiceName.DEFAULT_NAMESPACE)) {
+        if (id.equals(ServiceName.DEFAULT_NAMESPACE)) {
             throw RegistryException.precondition(ErrorText.DEFAULT_NAMESPACE_FIXED.of());
         }
-        if (command instanceof NamespaceCommand.Remove) {
-            registry.inheritance().lineage().checkChildless(command.id());
-            checkEmpty(command.id());
-        } else if (namespaces.all().size() >= MAX_NAMESPACES
-                && namespaces.all().stream().noneMatch(present -> present.id().equals(command.id()))) {
+    }
+
+    private void checkPut(Caller caller, String id) {
+        checkChange(caller, PUT, id);
+        if (namespaces.all().size() >= MAX_NAMESPACES && namespaces.find(id) == null) {
             throw RegistryException.exhausted(
                     "namespaces: there are " + MAX_NAMESPACES + " already (expected: at most " + MAX_NAMESPACES + ")");
         }
-        if (command instanceof NamespaceCommand.Put put
-                && !put.namespace().parent().isEmpty()) {
-            checkKnown(caller, put.namespace());
-        }
-        return namespaces.execute(command).whenComplete((done, failure) -> {
-            access.auditOperation(caller, action, command.id(), AuditLog.outcome(failure));
-            if (command instanceof NamespaceCommand.Remove && failure == null) {
-                // In a stage of its own, so that its failure does not fail the command.
-                var unused = CompletableFuture.completedFuture(command.id())
-                        .thenCompose(this::use)
-                        .thenAccept(use -> warnOfClients(command.id(), use));
-            }
-        });
+    }
+
+    /** When the log rejects a command, this server has applied all earlier ones, so the next attempt builds on them. */
+    private CompletableFuture<Namespace> write(Caller caller, NamespaceChange change, int attempts) {
+        return CompletableFuture.completedFuture(change.id())
+                .thenApply(id -> change.on(namespaces.find(id), ids(caller).contains(id)))
+                .thenCompose(put -> namespaces
+                        .execute(put)
+                        .thenApply(done -> put.namespace())
+                        .exceptionallyCompose(failure -> isOutdated(failure) && attempts > 1
+                                ? write(caller, change, attempts - 1)
+                                : CompletableFuture.failedFuture(failure)));
+    }
+
+    private static boolean isOutdated(Throwable failure) {
+        return Futures.cause(failure) instanceof RegistryException rejection
+                && (rejection.code() == RegistryException.Code.ABORTED
+                        || rejection.code() == RegistryException.Code.ALREADY_EXISTS);
+    }
+
+    private <T> CompletableFuture<T> audited(Caller caller, String action, String id, CompletableFuture<T> change) {
+        return change.whenComplete(
+                (done, failure) -> access.auditOperation(caller, action, id, AuditLog.outcome(failure)));
     }
 
     /** The clients that subscribe or listen in a namespace. The caller must be authorized already. */
@@ -151,11 +200,10 @@ public final class NamespaceOperations {
     }
 
     /** With a mistyped parent, programs would find nothing. */
-    private void checkKnown(Caller caller, Namespace child) {
+    private void checkKnown(Caller caller, String child, String parent) {
         List<String> known = ids(caller);
-        if (!known.contains(child.parent()) && !child.id().equals(child.parent())) {
-            throw RegistryException.notFound(
-                    ErrorText.NO_SUCH_PARENT.of(child.parent(), Suggestion.of(child.parent(), known)));
+        if (!known.contains(parent) && !child.equals(parent)) {
+            throw RegistryException.notFound(ErrorText.NO_SUCH_PARENT.of(parent, Suggestion.of(parent, known)));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The namespaces that operators have created. Thread: any; does not block. */
 public interface Namespaces {
@@ -27,6 +28,11 @@ public interface Namespaces {
 
     /** All namespaces, sorted by id. */
     List<Namespace> all();
+
+    /** The namespace with this id; null if no operator has created it. */
+    default @Nullable Namespace find(String id) {
+        return all().stream().filter(each -> each.id().equals(id)).findAny().orElse(null);
+    }
 
     /**
      * Applies a command; completes when the change is on disk and visible.

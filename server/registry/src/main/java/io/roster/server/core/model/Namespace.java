@@ -17,6 +17,11 @@ public record Namespace(String id, String name, String description, String paren
         this(id, name, description, "");
     }
 
+    /** A namespace that no operator has described. */
+    public static Namespace plain(String id) {
+        return new Namespace(id, id, "");
+    }
+
     public Namespace withParent(String newParent) {
         return new Namespace(id, name, description, newParent);
     }

@@ -159,7 +159,7 @@ class DurableApiTest {
         assertThat(made.get("namespaceShowName").asText()).isEqualTo("Development");
         assertThat(made.get("type").asInt()).isEqualTo(isVersion3 ? 1 : 2);
 
-        String rename = isVersion1 ? "&namespaceShowName=Renamed&namespaceDesc=" : "&namespaceName=Renamed";
+        String rename = isVersion1 ? "&namespaceShowName=Renamed" : "&namespaceName=Renamed";
         String renamed = isVersion1 ? "?namespace=dev" : "?namespaceId=dev";
         assertThat(server.put(path + renamed + rename).status()).isEqualTo(200);
         assertThat(server.get("/v3/admin/core/namespace?namespaceId=dev")
@@ -167,10 +167,21 @@ class DurableApiTest {
                         .get("namespaceShowName")
                         .asText())
                 .isEqualTo("Renamed");
+        assertThat(descriptionOfDev()).isEqualTo("d");
+        assertThat(server.put(path + renamed + rename + "&namespaceDesc=").status())
+                .isEqualTo(200);
+        assertThat(descriptionOfDev()).isEmpty();
         String unknown = renamed.replace("dev", "unknown");
         assertThat(server.put(path + unknown + rename).status()).isEqualTo(404);
         assertThat(server.delete(path + "?namespaceId=unknown").status()).isEqualTo(404);
         assertThat(server.delete(path + "?namespaceId=dev").status()).isEqualTo(200);
+    }
+
+    private String descriptionOfDev() {
+        return server.get("/v3/admin/core/namespace?namespaceId=dev")
+                .data()
+                .path("namespaceDesc")
+                .asText("");
     }
 
     @Test

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.http.server;
 
+import io.roster.server.admin.namespaces.NamespaceChange;
 import io.roster.server.admin.namespaces.NamespaceOperations;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.core.command.DurableCommand.DeclareService;
-import io.roster.server.core.command.NamespaceCommand;
 import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Futures;
@@ -19,6 +19,7 @@ import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The namespaces. Thread: any. */
@@ -26,6 +27,7 @@ final class NacosNamespaceCalls {
 
     private static final int GLOBAL = 0;
     private static final int QUOTA = 200;
+    private static final String DESCRIPTION = "namespaceDesc";
 
     /** In what the versions of the API differ. */
     enum Version {
@@ -144,10 +146,12 @@ final class NacosNamespaceCalls {
         Parameters parameters = exchange.parameters();
         String given = parameters.text("customNamespaceId", parameters.text("namespaceId", ""));
         String id = given.isBlank() ? UUID.randomUUID().toString() : given;
-        put(exchange, id, parameters.required("namespaceName"), DeclareService.Condition.NEW);
+        Namespace namespace =
+                reader.limits().namespace(id, parameters.required("namespaceName"), parameters.text(DESCRIPTION, ""));
+        answer(exchange, namespace.id(), namespaceOperations.create(exchange.caller(), namespace));
     }
 
-    /** Version 1 has other names for the parameters. */
+    /** Version 1 has other names for the parameters. An omitted description stays, and a blank one is emptied. */
     void update(Exchange exchange) {
         Parameters parameters = exchange.parameters();
         String id = parameters.text("namespace", parameters.text("namespaceId", ""));
@@ -158,39 +162,28 @@ final class NacosNamespaceCalls {
         if (name.isEmpty()) {
             throw HttpError.missing("namespaceName");
         }
-        // A namespace that only has services exists, too.
-        put(
-                exchange,
-                id,
-                name,
-                find(exchange, id) == null ? DeclareService.Condition.EXISTING : DeclareService.Condition.ALWAYS);
-    }
-
-    private void put(Exchange exchange, String id, String name, DeclareService.Condition condition) {
-        Namespace namespace =
-                reader.limits().namespace(id, name, exchange.parameters().text("namespaceDesc", ""));
-        execute(exchange, new NamespaceCommand.Put(namespace, condition));
+        Namespace values = reader.limits().namespace(id, name, parameters.text(DESCRIPTION, ""));
+        String description = parameters.values().containsKey(DESCRIPTION) ? values.description() : null;
+        NamespaceChange change = new NamespaceChange(
+                values.id(), values.name(), description, null, DeclareService.Condition.EXISTING, null);
+        answer(exchange, values.id(), namespaceOperations.set(exchange.caller(), change));
     }
 
     void delete(Exchange exchange) {
-        execute(
-                exchange,
-                new NamespaceCommand.Remove(
-                        reader.namespaceId(exchange.parameters().required("namespaceId"))));
+        String id = reader.namespaceId(exchange.parameters().required("namespaceId"));
+        answer(exchange, id, namespaceOperations.remove(exchange.caller(), id));
     }
 
-    private void execute(Exchange exchange, NamespaceCommand command) {
-        boolean isNew = command instanceof NamespaceCommand.Put put && put.condition() == DeclareService.Condition.NEW;
-        var applied = namespaceOperations.execute(exchange.caller(), command);
+    private void answer(Exchange exchange, String id, CompletableFuture<?> applied) {
         exchange.answerWhenDone(applied, failure -> {
             RegistryException.Code code = failure instanceof RegistryException rejection ? rejection.code() : null;
             if (code == RegistryException.Code.NOT_FOUND) {
-                throw notFound(command.id());
-            } else if (!isNew || code != RegistryException.Code.FAILED_PRECONDITION) {
+                throw notFound(id);
+            } else if (code != RegistryException.Code.ALREADY_EXISTS) {
                 Futures.rethrow(failure);
                 exchange.data(true);
             } else if (exchange.api() == NacosApi.WRAPPED) {
-                throw NacosError.badRequest(version.duplicate, "namespaceId [" + command.id() + "] already exist");
+                throw NacosError.badRequest(version.duplicate, "namespaceId [" + id + "] already exist");
             } else {
                 // Version 1 answers a duplicate with false.
                 exchange.json(200, false);
