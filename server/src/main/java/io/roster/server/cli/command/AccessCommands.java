@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
+import com.google.common.collect.Lists;
 import io.roster.proto.v1.CreateTokenRequest;
 import io.roster.proto.v1.CreateTokenResponse;
 import io.roster.proto.v1.DeleteTokenRequest;
@@ -10,6 +11,7 @@ import io.roster.proto.v1.Grant;
 import io.roster.proto.v1.ListPrincipalsRequest;
 import io.roster.proto.v1.ListPrincipalsResponse;
 import io.roster.proto.v1.ListServicesRequest;
+import io.roster.proto.v1.Principal;
 import io.roster.proto.v1.SetUserRequest;
 import io.roster.proto.v1.SetUserResponse;
 import io.roster.server.cli.command.common.CommandException;
@@ -25,6 +27,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -93,8 +96,9 @@ final class AccessCommands {
     }
 
     @Command(
-            description =
-                    "Creates a user, or replaces its grants and roles. Reads the password from the terminal or standard input.")
+            description = "Creates a user, or changes its password or permissions. Reads the password from the terminal"
+                    + " or standard input; an empty one keeps the current password. --grant and --role replace all"
+                    + " grants and roles; without them, these stay.")
     static final class SetUser extends ServerCommand {
         @Parameters(paramLabel = "USER", description = "The name of the user.")
         private String name = "";
@@ -108,25 +112,33 @@ final class AccessCommands {
                 description = "A named set of grants, such as ROLE_ADMIN. Can be repeated.")
         private final List<String> roles = new ArrayList<>();
 
+        @Option(names = "--clear-permissions", description = "Remove all grants and roles.")
+        private boolean clearsPermissions;
+
         @Override
         protected void run(Connection server, PrintWriter out) throws IOException {
+            boolean hasPermissions = !grants.isEmpty() || !roles.isEmpty();
+            if (clearsPermissions && hasPermissions) {
+                throw invocation.wrong("--clear-permissions does not work with --grant or --role");
+            }
             SetUserRequest.Builder user = SetUserRequest.newBuilder()
                     .setName(name)
                     .addAllGrants(grants(grants, invocation::warn))
-                    .addAllRoles(roles);
+                    .addAllRoles(roles)
+                    .setClearPermissions(clearsPermissions);
             String password = Terminal.password("Password for " + name + " (leave empty to keep the current one)");
+            Optional<List<Principal>> before = Hints.read(
+                    server.operator(),
+                    stub -> stub.listPrincipals(ListPrincipalsRequest.getDefaultInstance())
+                            .getPrincipalsList());
+            if (!clearsPermissions
+                    && !hasPermissions
+                    && before.map(this::hasAnyPermission).orElse(true)) {
+                PartialChanges.checkSupported(
+                        server, "the permissions of user " + name, "all its --grant and --role options");
+            }
             NamedWrite write =
-                    new NamedWrite(
-                            "user",
-                            name,
-                            Hints.read(
-                                    server.operator(),
-                                    stub -> stub
-                                            .listPrincipals(ListPrincipalsRequest.getDefaultInstance())
-                                            .getPrincipalsList()
-                                            .stream()
-                                            .map(each -> each.getName())
-                                            .toList()));
+                    new NamedWrite("user", name, before.map(all -> Lists.transform(all, Principal::getName)));
             SetUserResponse saved =
                     server.operator().setUser((password.isEmpty() ? user : user.setPassword(password)).build());
             print(saved, write.confirmation(), out);
@@ -135,6 +147,12 @@ final class AccessCommands {
                 invocation.warn(saved.getNotice());
             }
             saved.getWarningsList().forEach(each -> invocation.warn(each.getText()));
+        }
+
+        private boolean hasAnyPermission(List<Principal> all) {
+            return all.stream()
+                    .filter(each -> each.getName().equals(name) && !each.getInUsersFile())
+                    .anyMatch(each -> each.getGrantsCount() > 0 || each.getRolesCount() > 0);
         }
     }
 

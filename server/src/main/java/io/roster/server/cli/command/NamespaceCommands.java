@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command;
 
+import com.google.common.collect.Lists;
 import io.roster.proto.v1.DeleteNamespaceRequest;
 import io.roster.proto.v1.DeleteNamespaceResponse;
 import io.roster.proto.v1.GetNamespaceUseRequest;
@@ -16,7 +17,10 @@ import io.roster.server.cli.command.common.Hints;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import io.roster.server.cli.command.common.Terminal;
+import io.roster.server.core.model.ServiceName;
 import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,16 +43,24 @@ final class NamespaceCommands {
         }
     }
 
-    @Command(description = "Creates a namespace, or changes its name, description and parent.")
+    @Command(
+            description =
+                    "Creates a namespace, or changes its name, description or parent. What you omit stays as it is.")
     static final class Create extends ServerCommand {
         @Parameters(paramLabel = "NAMESPACE", description = "The namespace ID that applications use.")
         private String id = "";
 
-        @Option(names = "--name", paramLabel = "TEXT", description = "The display name. Default: the ID.")
-        private String name = "";
+        @Option(
+                names = "--name",
+                paramLabel = "TEXT",
+                description = "The display name. A new namespace has its ID, and an empty string restores that.")
+        private @Nullable String name;
 
-        @Option(names = "--description", paramLabel = "TEXT", description = "A description of the namespace.")
-        private String description = "";
+        @Option(
+                names = "--description",
+                paramLabel = "TEXT",
+                description = "A description of the namespace. An empty string removes it.")
+        private @Nullable String description;
 
         @Option(
                 names = "--parent",
@@ -59,28 +71,40 @@ final class NamespaceCommands {
 
         @Override
         protected void run(Connection server, PrintWriter out) {
-            Namespace.Builder namespace =
-                    Namespace.newBuilder().setId(id).setName(name).setDescription(description);
+            Optional<List<Namespace>> before = Hints.read(
+                    server.operator(),
+                    stub -> stub.listNamespaces(ListNamespacesRequest.getDefaultInstance())
+                            .getNamespacesList());
+            boolean isComplete = name != null && description != null;
+            if (!isComplete && before.map(this::omitsValue).orElse(true)) {
+                PartialChanges.checkSupported(
+                        server, "the name or description of namespace " + id, "both --name and --description");
+            }
             NamedWrite write =
-                    new NamedWrite(
-                            "namespace",
-                            id,
-                            Hints.read(
-                                    server.operator(),
-                                    stub -> stub
-                                            .listNamespaces(ListNamespacesRequest.getDefaultInstance())
-                                            .getNamespacesList()
-                                            .stream()
-                                            .map(Namespace::getId)
-                                            .toList()));
-            print(
-                    server.operator()
-                            .setNamespace(SetNamespaceRequest.newBuilder()
-                                    .setNamespace(parent == null ? namespace : namespace.setParent(parent))
-                                    .build()),
-                    write.confirmation(),
-                    out);
+                    new NamedWrite("namespace", id, before.map(all -> Lists.transform(all, Namespace::getId)));
+            print(server.operator().setNamespace(request()), write.confirmation(), out);
             write.warnOfSimilarName(invocation);
+        }
+
+        private boolean omitsValue(List<Namespace> all) {
+            return all.stream()
+                    .filter(each -> each.getId().equals(id) && !id.equals(ServiceName.DEFAULT_NAMESPACE))
+                    .anyMatch(each -> (name == null && !each.getName().equals(id))
+                            || (description == null && !each.getDescription().isEmpty()));
+        }
+
+        private SetNamespaceRequest request() {
+            Namespace.Builder namespace = Namespace.newBuilder().setId(id);
+            if (name != null) {
+                namespace.setName(name);
+            }
+            if (description != null) {
+                namespace.setDescription(description);
+            }
+            if (parent != null) {
+                namespace.setParent(parent);
+            }
+            return SetNamespaceRequest.newBuilder().setNamespace(namespace).build();
         }
     }
 
