@@ -76,7 +76,26 @@ assert.equal(await listed(), 10);
 
 await open('namespaces');
 await page.getByLabel('ID').fill('staging');
+await page.getByLabel('Name', { exact: true }).fill('Staging');
+await page.getByLabel('Description').fill('for trials');
 await click('Save');
+const staging = page.getByRole('row', { name: 'Edit staging' });
+await staging.waitFor();
+await page.getByLabel('ID').fill('staging');
+await click('Save');
+await see('namespace staging already exists');
+await click('Edit staging');
+assert.equal(await page.getByLabel('Description').inputValue(), 'for trials');
+await http('PUT', '/nacos/v1/console/namespaces', { namespace: 'staging', namespaceShowName: 'Renamed' });
+await page.getByLabel('Inherits from').selectOption('public');
+await click('Save');
+await see('was changed or deleted after it was read');
+await staging.getByText('Renamed').waitFor();
+await click('Edit staging');
+await page.getByLabel('Inherits from').selectOption('public');
+await click('Save');
+await staging.getByText('public').waitFor();
+assert.deepEqual((await staging.getByRole('cell').allTextContents()).slice(0, 4), ['staging', 'Renamed', 'for trials', 'public']);
 await confirm('Delete staging', 'Delete');
 await page.getByRole('button', { name: 'Delete staging' }).waitFor({ state: 'detached' });
 

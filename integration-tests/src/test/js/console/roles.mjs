@@ -81,6 +81,35 @@ await checkAccessibility('a new user');
 await save('developer');
 await shot('access');
 await see('ROLE_ADMIN: operate in *; shop: write in public (Configurations: G/shop*)');
+for (const [form, name] of [['New role', 'shop'], ['New user', 'developer']]) {
+  await click(form);
+  await dialog.getByLabel('Name', { exact: true }).fill(name);
+  if (form === 'New user') await dialog.getByLabel('Password').fill('other');
+  await click('Save');
+  await dialog.getByText(`${name} already exists`).waitFor();
+  await click('Close');
+  await dialog.waitFor({ state: 'detached' });
+}
+
+// Another operator removes a role while the dialog is open.
+await click('Change developer');
+assert.equal(await page.evaluate(async () => (await fetch('/roster.v1.Operator/SetUser', {
+  method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{"name":"developer","roles":["shop"]}',
+})).status), 200);
+await dialog.getByLabel('Password').fill('other');
+await click('Save');
+await dialog.getByText('was changed or deleted after it was read').waitFor();
+await click('Close');
+await page.getByText('ROLE_ADMIN: operate in *; shop').waitFor({ state: 'detached' });
+await click('Change developer');
+await dialog.getByLabel('Password').fill('other');
+const [newPassword] = await Promise.all([page.waitForRequest('**/SetUser'), click('Save')]);
+assert.deepEqual(Object.keys(newPassword.postDataJSON()), ['name', 'password', 'expectedRevision']);
+await dialog.waitFor({ state: 'detached' });
+await click('Change shop');
+await dialog.getByRole('button', { name: /^Remove/ }).click();
+await click('Save');
+await see('shop: -');
 await confirm('Delete developer', 'Delete');
 await page.getByLabel('Change developer').waitFor({ state: 'detached' });
 await page.getByLabel('Name', { exact: true }).fill('prometheus');

@@ -53,14 +53,24 @@ function Grants({ grants, onChange }) {
     <${Form} secondary submit=${(grant) => onChange([...grants, grant])} button=${t('Add a permission')}><${GrantFields} /><//>`;
 }
 
-/** Creates or changes a user or, without `roles` to choose from, a role. */
+const isSameSet = (one, other) => one.length === other.length && one.every((each) => other.includes(each));
+
+/** Creates or changes a user or, without `roles` to choose from, a role. A change sends only what differs from `given`. */
 function Edit({ title, given = {}, roles, onClose }) {
   const [grants, setGrants] = useState(given.grants ?? []);
-  const save = async ({ name, password, ...chosen }) => {
-    await (roles
-      ? call('Operator/SetUser', { name, password: password || undefined, grants, roles: Object.values(chosen) }).then(showWarnings)
-      : call('Operator/SetUserRole', { role: { name, grants } }));
-    onClose();
+  const precondition = given.name ? { expectedRevision: given.revision ?? '0' } : { createOnly: true };
+  const save = async ({ name, password, ...checked }) => {
+    const chosen = Object.values(checked);
+    const keepsPermissions = isSameSet(grants, given.grants ?? []) && isSameSet(chosen, given.roles ?? []);
+    if (given.name && keepsPermissions && !password) return onClose();
+    const clearing = !keepsPermissions && !grants.length && !chosen.length ? { clearPermissions: true } : {};
+    if (roles) {
+      const permissions = keepsPermissions ? {} : { grants, roles: chosen };
+      await call('Operator/SetUser', { name, password: password || undefined, ...permissions, ...clearing, ...precondition }).then(showWarnings);
+    } else {
+      await call('Operator/SetUserRole', { role: { name, grants }, ...clearing, ...precondition });
+    }
+    return onClose();
   };
   return html`<${Dialog} title=${title} namespace=${null} onClose=${onClose}><${Grants} grants=${grants} onChange=${setGrants} />
     <${Form} submit=${save} button=${t('Save')}>

@@ -1,12 +1,12 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Pages about the whole server: held removals, namespaces, cluster, settings.
-import { html, useState } from './preact.js';
+// Pages about the whole server: held removals, cluster, settings.
+import { html } from './preact.js';
 import { call, incomplete, useCall } from './api.js';
-import { Action, Badge, Dialog, Failure, Form, Scope, ServiceLink, Table } from './parts.js';
+import { Action, Badge, Failure, Form, Scope, ServiceLink, Table } from './parts.js';
 import { memberProblems } from './problem-groups.js';
-import { href, isSelected } from './route.js';
+import { isSelected } from './route.js';
 import { bytes, count, duration, t } from './text.js';
 
 /** The server lists no more. */
@@ -35,54 +35,6 @@ export function HeldRemovals() {
       ['', (row) => html`<${Action} namespace=${row.service.namespace} question=${`${row.service.name}: ${t('Consumers lose {0} {0|instance|instances} at once.', count(row.held))}`} run=${decide(row.service, 'DECISION_REMOVE')}>${t('Instances are down: evict')}<//>
         ${' '}<${Action} disabled=${row.kept} run=${decide(row.service, 'DECISION_KEEP')}>${row.kept ? t('kept') : t('Network partition: keep')}<//>`, 'actions'],
     ]} />`}</section>`;
-}
-
-/** Shows the clients of a namespace before it can be deleted. */
-function DeleteNamespace({ id, remove, onClose }) {
-  const { data, error } = useCall('Operator/GetNamespaceUse', { id }, 'never');
-  const rows = (data?.clients ?? []).map((each) => ({ ...each, key: JSON.stringify(each) }));
-  const isUnused = data && !rows.length && !data.problem;
-  return html`<${Dialog} title=${t('Delete {0}', id)} namespace=${id} onClose=${onClose}>
-    <${Failure} error=${error ?? incomplete(data)} />
-    ${isUnused && html`<p>${t('No client subscribes or listens in this namespace.')}</p>`}
-    ${rows.length > 0 && html`<p>${t('Clients that use this namespace: {0}. They lose everything that it inherits.', count(rows.length + (data.omitted ?? 0)))}</p>
-      <${Table} caption=${t('Clients')} rows=${rows} truncated=${data.omitted > 0} empty="" columns=${[
-        [t('Application'), (row) => row.app],
-        [t('Address'), (row) => row.host],
-        [t('User'), (row) => row.user],
-        [t('Service'), (row) => row.service],
-        [t('Configuration'), (row) => row.config],
-        [t('Server'), (row) => row.server ?? t('this server')],
-      ]} />`}
-    ${(data || error) && html`<${Action} confirms main=${isUnused} run=${() => remove().then(onClose)}>${isUnused ? t('Delete') : t('Delete anyway')}<//>`}
-  <//>`;
-}
-
-export function Namespaces() {
-  const [deleting, setDeleting] = useState(null);
-  const { data, error, reload } = useCall('Operator/ListNamespaces');
-  const change = (method, request) => async () => {
-    await call(method, request);
-    reload();
-  };
-  const rows = (data?.namespaces ?? []).map((each) => ({ ...each, key: each.id }));
-  return html`<div class="head"><h1>${t('Namespaces')}</h1><${Scope} namespace=${null} /></div><section class="card"><${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Namespaces')} rows=${rows} empty="" columns=${[
-      [t('ID'), (row) => html`<a href=${href('services', { namespace: row.id })}>${row.id}</a>`],
-      [t('Name'), (row) => row.name],
-      [t('Description'), (row) => row.description],
-      [t('Inherits from'), (row) => row.parent],
-      ['', (row) => row.id !== 'public' && html`<button type="button" aria-label=${t('Delete {0}', row.id)} onClick=${() => setDeleting(row.id)}>${t('Delete')}</button>`, 'actions'],
-    ]} />`}
-    ${deleting && html`<${DeleteNamespace} id=${deleting} remove=${change('Operator/DeleteNamespace', { id: deleting })} onClose=${() => setDeleting(null)} />`}</section>
-    <section class="card"><h2>${t('Create or change a namespace')}</h2>
-    <${Form} submit=${({ parent, ...namespace }) => change('Operator/SetNamespace', { namespace: parent === 'keep it' ? namespace : { ...namespace, parent } })()} button=${t('Save')}>
-      <label>${t('ID')}<input name="id" required maxlength="64" /></label>
-      <label>${t('Name')}<input name="name" /></label>
-      <label>${t('Description')}<input name="description" /></label>
-      <label>${t('Inherits from')}<select name="parent"><option value="keep it">${t('no change')}</option><option value="">${t('no parent')}</option>
-        ${rows.map((row) => html`<option value=${row.id}>${row.id}</option>`)}</select></label>
-    <//></section>`;
 }
 
 const memberStates = {
