@@ -33,10 +33,6 @@ final class ArchiveReader {
     /** All contents take effect together, so they must fit into one change. */
     private static final int MAX_BYTES = ConfigRules.MAX_CONTENT_BYTES;
 
-    /** What systems and their packers add by themselves. */
-    private static final Pattern JUNK =
-            Pattern.compile("(?is)(.*/)?(__MACOSX/.*|\\.git/.*|\\.DS_Store|\\._[^/]*|desktop\\.ini|Thumbs\\.db)");
-
     private static final Pattern OF_GIT = Pattern.compile("(?s)(.*/)?\\.git(/.*|ignore|keep|attributes|modules)");
 
     /** Longer than the longest group and dataId in a folder. */
@@ -88,7 +84,8 @@ final class ArchiveReader {
 
     private void add(ZipEntries.Entry entry) {
         String slashed = entry.name().replace('\\', '/');
-        String name = EntryPaths.decoded(slashed.startsWith("./") ? slashed.substring(2) : slashed);
+        String path = slashed.startsWith("./") ? slashed.substring(2) : slashed;
+        String name = EntryPaths.decoded(path);
         if (name.length() > MAX_NAME) {
             leaveOut(name, "a name that is too long");
             return;
@@ -96,7 +93,7 @@ final class ArchiveReader {
             return;
         }
         hasFilesOfGit |= OF_GIT.matcher(name).matches();
-        if (JUNK.matcher(name).matches()) {
+        if (EntryPaths.isJunk(path)) {
             leaveOut(name, "metadata of the operating system that created the archive");
             if (name.endsWith("/.git/HEAD")) {
                 gitFiles.add(name);
@@ -124,7 +121,7 @@ final class ArchiveReader {
         List<Sentence> warnings = new ArrayList<>();
         OuterFolder folder = outerFolder(target.group(), exists, warnings);
         remove(folder);
-        boolean isExport = entries.containsKey(ConfigArchive.METADATA) || entries.containsKey(ConfigArchive.APPS);
+        boolean isExport = isExport();
         boolean isFiltered =
                 !isExport && (folder.isRepository() || !target.group().isEmpty() || hasOtherFiles());
         List<byte[]> dumps = isFiltered ? removeOtherFiles(target.group(), exists) : List.of();
@@ -137,6 +134,10 @@ final class ArchiveReader {
             throw RegistryException.invalid("source_namespace", target.sourceNamespace(), "none, except for a dump");
         }
         return content(items, isExport ? ConfigCheck.Source.STORED : ConfigCheck.Source.FILE, warnings);
+    }
+
+    private boolean isExport() {
+        return entries.containsKey(ConfigArchive.METADATA) || entries.containsKey(ConfigArchive.APPS);
     }
 
     private OuterFolder outerFolder(String commonGroup, BiPredicate<String, String> exists, List<Sentence> warnings) {
@@ -210,6 +211,7 @@ final class ArchiveReader {
 
     /** @param commonGroup the group of all entries, at any depth; empty if their directories are the groups */
     private UsableItems items(String commonGroup, boolean hasDefaultGroup, BiPredicate<String, String> exists) {
+        boolean isExport = isExport();
         byte[] metadata = entries.remove(ConfigArchive.METADATA);
         Map<String, String> apps = apps(entries.remove(ConfigArchive.APPS));
         Map<String, ConfigAttributes.Patch> listed =
@@ -229,7 +231,7 @@ final class ArchiveReader {
                 items.add(
                         name,
                         item(commonGroup.isEmpty() ? group : commonGroup, dataId, content, attributes, app),
-                        isText(content));
+                        isText(content, isExport));
             }
         });
         if (listed != null) {
@@ -256,9 +258,12 @@ final class ArchiveReader {
                 group, dataId, content, given.with(ConfigAttribute.TYPE, type).with(ConfigAttribute.APP, app));
     }
 
-    /** Clients cannot read other bytes: they would ask again without a pause. */
-    private static boolean isText(byte[] content) {
-        return Utf8.isWellFormed(content) && !Bytes.contains(content, (byte) 0);
+    /**
+     * Clients cannot read other bytes: they would ask again without a pause. A file with zeros is probably in UTF-16, but
+     * an export has them only if they were published.
+     */
+    private static boolean isText(byte[] content, boolean isExport) {
+        return Utf8.isWellFormed(content) && (isExport || !Bytes.contains(content, (byte) 0));
     }
 
     private static String text(String name, byte[] content) {
