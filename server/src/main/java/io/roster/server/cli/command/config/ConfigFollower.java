@@ -9,7 +9,9 @@ import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ConnectionOptions;
+import io.roster.server.cli.command.common.OutputFile;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +40,7 @@ final class ConfigFollower {
     private final GetConfigRequest request;
     private final boolean reports;
     private final Target target;
+    private final OutputFile file;
     private final @Nullable FormerFile former;
     private final Consumer<String> warnings;
     private volatile @Nullable ConfigWatch watch;
@@ -71,18 +74,21 @@ final class ConfigFollower {
 
     /**
      * @param reports whether the target knows if a version was applied
+     * @param file what the target writes, which others may change or delete
      * @param former null unless the target is a regular file
      */
     ConfigFollower(
             GetConfigRequest request,
             boolean reports,
             Target target,
+            OutputFile file,
             @Nullable FormerFile former,
             Consumer<String> warnings) {
         this.request =
                 request.toBuilder().setProcess(UUID.randomUUID().toString()).build();
         this.reports = reports;
         this.target = target;
+        this.file = file;
         this.former = former;
         this.warnings = warnings;
     }
@@ -204,9 +210,7 @@ final class ConfigFollower {
                     + (delivered == null ? "waiting for it" : "keeping its last content"));
             return;
         }
-        if (delivered == null
-                || !delivered.getContent().equals(config.getContent())
-                || (!error.isEmpty() && delivered.getRevision() != config.getRevision())) {
+        if (needsDelivery(config)) {
             if (delivered == null && former != null && !config.getGray().isEmpty()) {
                 former.save();
             }
@@ -216,6 +220,18 @@ final class ConfigFollower {
             }
         }
         onDelivered(config);
+    }
+
+    private boolean needsDelivery(Configuration config) throws IOException {
+        if (delivered == null || !delivered.getContent().equals(config.getContent())) {
+            return true;
+        }
+        if (!error.isEmpty()) {
+            return delivered.getRevision() != config.getRevision();
+        }
+        return !file.isStream()
+                && !Arrays.equals(
+                        file.presentContent(), config.getContentBytes().toByteArray());
     }
 
     /** A canary was rolled back, and the configuration has no stable version: it is new, or was deleted. */

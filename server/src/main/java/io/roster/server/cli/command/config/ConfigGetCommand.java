@@ -75,6 +75,7 @@ public final class ConfigGetCommand extends SingleConfigCommand {
                 GetConfigRequest.newBuilder().setKey(key()).setDecrypt(decrypts).build(),
                 reloaded != null,
                 config -> deliver(config, reloaded, out),
+                file,
                 file.isStream() ? null : new FormerFile(file, reloaded),
                 invocation::warn);
         if (reloaded != null) {

@@ -86,6 +86,21 @@ class ConfigFollowTest {
     }
 
     @Test
+    void aNewRevisionWithTheSameContentRepairsTheFile() throws IOException {
+        server.put("site", "1\n");
+        follow("cat file >> runs");
+        eventually(() -> text("runs").equals("1\n"));
+
+        Files.delete(folder.resolve("file"));
+        server.put("site", "1\n");
+        eventually(() -> text("runs").equals("1\n1\n"));
+
+        Files.writeString(folder.resolve("file"), "edited\n");
+        server.put("site", "1\n");
+        eventually(() -> text("runs").equals("1\n1\n1\n"));
+    }
+
+    @Test
     void aFailingCommandRollsARolloutBack() throws IOException {
         server.put("site", "good\n");
         follow("cat file >> runs; grep -q good file");
