@@ -13,6 +13,7 @@ export default {
   CONTENT_WAS_REJECTED: '监听者曾拒绝此内容（修订号 {0}）。',
   CONTENT_WAS_ROLLED_BACK: '此内容的金丝雀发布（修订号 {0}）已被回滚。',
   UNDOES_ROLLBACK: '此操作会撤销一次回滚：修订号 {0} 已用更早的版本替换了此内容。',
+  GRAY_STAYS: '灰度版本 {0} 保持不变，其客户端继续使用它',
   CUSTOM_TAG: 'Spring Boot 无法读取自定义标签 {0}',
   YAML_TAB: 'Spring Boot 无法读取此处的制表符，请改用空格',
   JSON_COMMENT: 'JSON 不支持注释，部分应用无法读取此注释',

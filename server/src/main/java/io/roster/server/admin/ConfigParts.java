@@ -168,8 +168,15 @@ public final class ConfigParts {
 
         // The calls of the API.
         calls = List.of(
-                new ConfigReadCalls(store, permissions, contentReads, endings, delivery, starting::beforeRead, decoder)
-                        ::addTo,
+                new ConfigReadCalls(
+                                store,
+                                permissions,
+                                contentReads,
+                                endings,
+                                delivery,
+                                starting::beforeRead,
+                                searches,
+                                decoder)::addTo,
                 new ConfigWriteCalls(permissions, publisher, checks, decoder)::addTo,
                 new DeliveryCall(store, permissions, access, searches, listeners, listenerInstances, decoder)::addTo,
                 new ListenersCall(store, permissions, access, clusterListeners, listenerInstances, searches, decoder)

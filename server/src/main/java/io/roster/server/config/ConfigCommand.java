@@ -54,7 +54,8 @@ public sealed interface ConfigCommand {
     /**
      * Removes a configuration or one of its gray versions. Has no effect if there is none.
      *
-     * @param keepsGray whether the gray versions stay when the configuration is removed
+     * @param keepsGray whether the gray versions stay when the configuration is removed. No API asks for that, but a
+     *     migration copies each version by itself, and the log may hold such commands.
      */
     record Remove(ConfigKey key, String gray, Condition condition, ConfigChange change, boolean keepsGray)
             implements ConfigCommand {
@@ -157,11 +158,17 @@ public sealed interface ConfigCommand {
 
         /** Puts a conversion before a user's command whose gray name would otherwise start or end a rollout. */
         public static ConfigCommand before(ConfigKey key, ConfigCommand command) {
-            boolean looksLikeRollout = (command instanceof Publish publish && Steps.isRolloutName(publish.gray()))
-                    || (command instanceof Remove remove && Steps.isRolloutName(remove.gray()));
-            return looksLikeRollout
+            return looksLikeRollout(command)
                     ? new Batch(List.of(new MigrateRollout(key, 0, Rollout.Progress.NONE), command))
                     : command;
+        }
+
+        private static boolean looksLikeRollout(ConfigCommand command) {
+            if (command instanceof Batch batch) {
+                return batch.commands().stream().anyMatch(MigrateRollout::looksLikeRollout);
+            }
+            return (command instanceof Publish publish && Steps.isRolloutName(publish.gray()))
+                    || (command instanceof Remove remove && Steps.isRolloutName(remove.gray()));
         }
     }
 

@@ -14,6 +14,7 @@ public enum ConfigText implements Template {
     CONTENT_WAS_REJECTED("Listeners rejected this content in revision {0}."),
     CONTENT_WAS_ROLLED_BACK("The rollout of this content (revision {0}) was rolled back."),
     UNDOES_ROLLBACK("This undoes a rollback: revision {0} had replaced this content with an earlier version."),
+    GRAY_STAYS("the gray version {0} stays, and its clients keep it"),
     CUSTOM_TAG("Spring Boot cannot read the custom tag {0}"),
     YAML_TAB("Spring Boot cannot read a tab here; replace it with spaces"),
     JSON_COMMENT("JSON has no comments, so some applications cannot read this one"),

@@ -16,7 +16,6 @@ import io.roster.server.config.ConfigVersion;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.format.AttributeFields;
-import io.roster.server.text.CommonText;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Sentence;
@@ -48,9 +47,10 @@ public final class ConfigChecks {
     private final Lane parser;
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    /** An accepted content, the attributes to store with it, and the check for the response. */
+    /** An accepted content, the attributes and the condition to store it with, and the check for the response. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    public record Accepted(byte[] content, ConfigAttributes.Patch attributes, ContentCheck check) {}
+    public record Accepted(
+            byte[] content, ConfigAttributes.Patch attributes, ConfigCommand.Condition condition, ContentCheck check) {}
 
     /** @param namespaces the ids of the namespaces that a caller may see */
     public ConfigChecks(ConfigStore store, Function<Caller, List<String>> namespaces, Workers workers) {
@@ -64,22 +64,21 @@ public final class ConfigChecks {
         byte[] content = ConfigRules.content(request.getContent());
         ConfigAttributes.Patch attributes = ConfigRules.attributes(ATTRIBUTES.patch(request));
         ConfigCheck check = new ConfigCheck(
-                key.dataId(), content, attributes, current(key), ConfigCheck.Source.AUTHOR, request.getStrict());
+                key.dataId(), content, attributes, stable(key), ConfigCheck.Source.AUTHOR, request.getStrict());
         List<Sentence> warnings = namespaceWarnings(caller, key.namespace());
         CompletableFuture<ConfigCheck.Result> checked = request.getForce() && !request.getCheckOnly()
                 ? CompletableFuture.completedFuture(check.skip())
                 : run(check, content.length);
-        CompletableFuture<Accepted> accepted = checked.thenApply(result -> new Accepted(
-                content,
-                result.orReject("content", key.dataId()).attributes(),
-                message(result)
-                        .addAllWarnings(Sentences.texts(warnings))
-                        .addAllCodedWarnings(Sentences.encodeAll(warnings))
-                        .build()));
-        return request.hasBaseRevision() && !request.getCheckOnly()
-                ? accepted.thenCompose(
-                        result -> checkBase(key, request.getBaseRevision()).thenApply(done -> result))
-                : accepted;
+        return checked.thenCompose(result -> {
+            ConfigAttributes.Patch stored =
+                    result.orReject("content", key.dataId()).attributes();
+            ContentCheck found = message(result)
+                    .addAllWarnings(Sentences.texts(warnings))
+                    .addAllCodedWarnings(Sentences.encodeAll(warnings))
+                    .build();
+            return ExpectedRevisions.condition(store, key, request)
+                    .thenApply(condition -> new Accepted(content, stored, condition, found));
+        });
     }
 
     /** The check of a file. The caller runs it, on a thread that may work for long. */
@@ -111,19 +110,9 @@ public final class ConfigChecks {
                 .addAllCodedWarnings(Sentences.encodeAll(result.warnings()));
     }
 
-    /**
-     * An empty command first brings this member up to date. The base may still change before the write. That loses
-     * nothing: the write does not replace the base, so the result is the same as in the other order.
-     */
-    private CompletableFuture<Void> checkBase(ConfigKey key, long expected) {
-        return store.execute(new ConfigCommand.Batch(List.of())).thenRun(() -> {
-            ConfigEntry stable = store.configs().findOrInherit(key);
-            long actual = stable == null ? 0 : stable.currentRevision();
-            if (actual != expected) {
-                throw RegistryException.aborted(ErrorText.OTHER_REVISION.of(
-                        CommonText.CONFIGURATION.of(key), actual, Long.toUnsignedString(expected)));
-            }
-        });
+    private @Nullable ConfigVersion stable(ConfigKey key) {
+        ConfigEntry entry = store.configs().findOrInherit(key);
+        return entry == null ? null : entry.current();
     }
 
     private @Nullable ConfigVersion current(ConfigKey key) {

@@ -5,7 +5,6 @@ package io.roster.server.admin.configs;
 import io.roster.server.admin.configs.ConfigPermissions.Permit;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
-import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigQuota;
 import io.roster.server.config.ConfigRules;
@@ -22,8 +21,10 @@ import io.roster.server.security.principal.Role;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,10 +60,9 @@ public final class ConfigPublisher {
         return access.isOn() ? change : new ConfigChange(Text.shown(namedAuthor), change.address(), "", change.atMs());
     }
 
-    /** A removal as in Nacos: of one version only. */
-    public ConfigCommand removalOfOne(ConfigKey key, String gray, ConfigChange change) {
-        return new ConfigCommand.Remove(
-                key, ConfigRules.removedGray(gray), ConfigCommand.Condition.NONE, change, gray.isEmpty());
+    /** An unconditional removal of one gray version or, if the name is empty, of a configuration with all its versions. */
+    public ConfigCommand removal(ConfigKey key, String gray, ConfigChange change) {
+        return new ConfigCommand.Remove(key, ConfigRules.removedGray(gray), ConfigCommand.Condition.NONE, change);
     }
 
     /** Changes the configuration of a permit. Completes with the revision of the change. */
@@ -72,19 +72,48 @@ public final class ConfigPublisher {
 
     /** The same for a request with a key; see {@link ConfigStore#execute(ConfigCommand, long)}. */
     public CompletableFuture<Long> execute(Permit permit, ConfigCommand command, long requestKey) {
-        ConfigCommand plain = ConfigCommand.MigrateRollout.before(permit.key, withAttributes(command));
-        return executeAudited(permit.caller, permit.action, permit.key.toString(), plain, requestKey)
+        ConfigCommand named = ConfigCommand.MigrateRollout.before(permit.key, command);
+        ConfigCommand completed = InheritedAttributes.addTo(named, store.configs());
+        CompletableFuture<Long> stored = store(permit.caller, completed, requestKey)
+                .exceptionallyCompose(failure -> {
+                    // If the version exists after all, it has attributes of its own to keep.
+                    boolean mayExist = !completed.equals(named) && isAborted(failure);
+                    return mayExist ? store(permit.caller, named, requestKey) : CompletableFuture.failedFuture(failure);
+                });
+        return audited(permit.caller, permit.action, permit.key.toString(), named, stored)
                 .thenApply(revision -> {
                     changes.increment();
                     return revision;
                 });
     }
 
-    /** Sets a quota, or removes it if it limits nothing. The change is recorded in the audit log. */
-    public CompletableFuture<?> setQuota(Caller caller, String action, ConfigQuota quota) {
+    /**
+     * Changes a quota, and removes it if it then limits nothing. A limit that is null keeps its value, and 0 removes it.
+     * The change is recorded in the audit log.
+     */
+    public CompletableFuture<?> setQuota(
+            Caller caller,
+            String action,
+            String namespace,
+            String group,
+            @Nullable Integer configs,
+            @Nullable Integer contentBytes) {
         access.authorizeAll(caller, Role.OPERATE, action);
+        if (configs == null && contentBytes == null) {
+            throw RegistryException.invalidText(
+                    "configs",
+                    "the request names no limit, so it could keep the quota or remove it. To remove it, set configs and"
+                            + " content_bytes to 0");
+        }
+        ConfigQuota present = Objects.requireNonNullElse(
+                store.configs().quota(namespace, group), new ConfigQuota(namespace, group, 0, 0));
+        ConfigQuota quota = new ConfigQuota(
+                namespace,
+                group,
+                Objects.requireNonNullElse(configs, present.configs()),
+                Objects.requireNonNullElse(contentBytes, present.contentBytes()));
         ConfigCommand command = new ConfigCommand.SetQuota(ConfigRules.quota(quota));
-        return executeAudited(caller, action, quota.toString(), command, 0);
+        return audited(caller, action, quota.toString(), command, store(caller, command, 0));
     }
 
     /**
@@ -99,17 +128,19 @@ public final class ConfigPublisher {
                 .filter(each -> !(each instanceof ConfigCommand.Own))
                 .count();
         String subject = AuditTargets.configurations(namespace, count);
-        return executeAudited(caller, action, subject, new ConfigCommand.Batch(commands), 0)
-                .thenApply(revision -> {
-                    changes.add(count);
-                    return revision;
-                });
+        ConfigCommand batch = new ConfigCommand.Batch(commands);
+        return audited(caller, action, subject, batch, store(caller, batch, 0)).thenApply(revision -> {
+            changes.add(count);
+            return revision;
+        });
     }
 
     /** The same checks for a command that is not executed. */
     CompletableFuture<?> dryRun(Caller caller, ConfigCommand command) {
         NewNames.check(store.configs(), command);
-        return secretChecks.check(caller, withAttributes(command));
+        // The files of an import or an apply inherit no attributes.
+        boolean inherits = !(command instanceof ConfigCommand.Batch);
+        return secretChecks.check(caller, inherits ? InheritedAttributes.addTo(command, store.configs()) : command);
     }
 
     /** How many changes callers have made on this server since its start. */
@@ -117,47 +148,32 @@ public final class ConfigPublisher {
         return changes.sum();
     }
 
-    /** A new gray version has the attributes of the stable version, own or inherited, unless it names others. */
-    private ConfigCommand withAttributes(ConfigCommand command) {
-        if (!(command instanceof ConfigCommand.Publish gray) || gray.gray().isEmpty()) {
-            return command;
-        }
-        ConfigEntry entry = store.configs().find(gray.key());
-        return entry != null && entry.gray(gray.gray()) != null
-                ? command
-                : new ConfigCommand.Publish(
-                        gray.key(),
-                        gray.gray(),
-                        gray.rule(),
-                        gray.content(),
-                        store.configs()
-                                .stableAttributes(gray.key())
-                                .with(gray.attributes())
-                                .asPatch(),
-                        gray.condition(),
-                        gray.change());
+    private CompletableFuture<Long> store(Caller caller, ConfigCommand command, long requestKey) {
+        NewNames.check(store.configs(), command);
+        return secretChecks.check(caller, command).thenCompose(checked -> store.execute(checked, requestKey));
     }
 
-    private CompletableFuture<Long> executeAudited(
-            Caller caller, String action, String subject, ConfigCommand command, long requestKey) {
-        NewNames.check(store.configs(), command);
-        return secretChecks
-                .check(caller, command)
-                .thenCompose(checked -> store.execute(checked, requestKey))
-                .handle((revision, failure) -> {
-                    List<String> details = new ArrayList<>(AuditDetails.of(command));
-                    details.removeIf(detail -> detail.endsWith(' ' + subject));
-                    if (failure != null) {
-                        RegistryException rejection = rejection(failure);
-                        access.audit().operated(caller, action, subject, details, rejection.text());
-                        throw rejection;
-                    }
-                    if (revision > 0) {
-                        details.add(0, AuditTargets.revision(revision));
-                    }
-                    access.audit().operated(caller, action, subject, details, "OK");
-                    return revision;
-                });
+    private static boolean isAborted(Throwable failure) {
+        return Futures.cause(failure) instanceof RegistryException rejection
+                && rejection.code() == RegistryException.Code.ABORTED;
+    }
+
+    private CompletableFuture<Long> audited(
+            Caller caller, String action, String subject, ConfigCommand command, CompletableFuture<Long> stored) {
+        return stored.handle((revision, failure) -> {
+            List<String> details = new ArrayList<>(AuditDetails.of(command));
+            details.removeIf(detail -> detail.endsWith(' ' + subject));
+            if (failure != null) {
+                RegistryException rejection = rejection(failure);
+                access.audit().operated(caller, action, subject, details, rejection.text());
+                throw rejection;
+            }
+            if (revision > 0) {
+                details.add(0, AuditTargets.revision(revision));
+            }
+            access.audit().operated(caller, action, subject, details, "OK");
+            return revision;
+        });
     }
 
     private static RegistryException rejection(Throwable failure) {

@@ -23,6 +23,7 @@ import io.roster.server.text.CommonText;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Sentence;
 import io.roster.server.text.Text;
+import io.roster.server.worker.Lane;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -41,13 +42,14 @@ public record ConfigReadCalls(
         ListenerEndings endings,
         ConfigDelivery delivery,
         BiFunction<ConfigKey, ConfigClient, CompletableFuture<?>> beforeRead,
+        Lane searches,
         NativeDecoder decoder) {
 
     private static final String GET = "Config.Get";
 
     public void addTo(UnaryMethods methods) {
         methods.later(ConfigGrpc.getGetMethod(), this::get);
-        methods.now(ConfigGrpc.getHistoryMethod(), this::history);
+        methods.later(ConfigGrpc.getHistoryMethod(), this::history);
     }
 
     private CompletableFuture<Configuration> get(GetConfigRequest request, Caller caller) {
@@ -148,7 +150,7 @@ public record ConfigReadCalls(
         return entry == null || entry.key().equals(key) ? null : entry;
     }
 
-    private ConfigHistoryResponse history(ConfigHistoryRequest request, Caller caller) {
+    private CompletableFuture<ConfigHistoryResponse> history(ConfigHistoryRequest request, Caller caller) {
         ConfigKey key = decoder.configKey(request.getKey());
         ConfigEntry entry = permissions.find(caller, key, "Config.History");
         ConfigHistoryResponse.Builder response = ConfigHistoryResponse.newBuilder();
@@ -164,7 +166,13 @@ public record ConfigReadCalls(
         } else {
             response.setOverriddenNamespace(overriddenNamespace(key));
         }
-        return response.build();
+        if (!request.getFindPrevious()) {
+            return CompletableFuture.completedFuture(response.build());
+        }
+        return searches.submit(() -> {
+            long previous = entry == null ? 0 : new PreviousVersion(contentReads).revision(entry);
+            return response.setPreviousRevision(previous).build();
+        });
     }
 
     private String overriddenNamespace(ConfigKey key) {

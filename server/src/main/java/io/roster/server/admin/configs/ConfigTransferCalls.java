@@ -37,23 +37,33 @@ public record ConfigTransferCalls(
     public void addTo(UnaryMethods methods) {
         methods.slow(ConfigGrpc.getExportMethod(), searches, this::export);
         methods.now(ConfigGrpc.getListQuotasMethod(), (request, caller) -> listQuotas(caller));
-        methods.empty(ConfigGrpc.getSetQuotaMethod(), (request, caller) -> {
-            String namespace = decoder.limits().namespace(request.getNamespace());
-            var quota = new ConfigQuota(namespace, request.getGroup(), request.getConfigs(), request.getContentBytes());
-            return publisher.setQuota(caller, "Config.SetQuota", quota);
-        });
+        methods.empty(ConfigGrpc.getSetQuotaMethod(), this::setQuota);
+    }
+
+    private CompletableFuture<?> setQuota(io.roster.proto.v1.ConfigQuota request, Caller caller) {
+        return publisher.setQuota(
+                caller,
+                "Config.SetQuota",
+                decoder.limits().namespace(request.getNamespace()),
+                request.getGroup(),
+                request.hasConfigs() ? (Integer) request.getConfigs() : null,
+                request.hasContentBytes() ? (Integer) request.getContentBytes() : null);
     }
 
     private ListConfigQuotasResponse listQuotas(Caller caller) {
         ListConfigQuotasResponse.Builder response = ListConfigQuotasResponse.newBuilder();
-        permissions
-                .quotas(caller, "Config.ListQuotas")
-                .forEach(quota -> response.addQuotasBuilder()
-                        .setNamespace(quota.namespace())
-                        .setGroup(quota.group())
-                        .setConfigs(quota.configs())
-                        .setContentBytes(quota.contentBytes())
-                        .setUsed(store.configs().count(quota.namespace(), quota.group())));
+        for (ConfigQuota quota : permissions.quotas(caller, "Config.ListQuotas")) {
+            var listed = response.addQuotasBuilder()
+                    .setNamespace(quota.namespace())
+                    .setGroup(quota.group())
+                    .setUsed(store.configs().count(quota.namespace(), quota.group()));
+            if (quota.configs() != 0) {
+                listed.setConfigs(quota.configs());
+            }
+            if (quota.contentBytes() != 0) {
+                listed.setContentBytes(quota.contentBytes());
+            }
+        }
         return response.build();
     }
 

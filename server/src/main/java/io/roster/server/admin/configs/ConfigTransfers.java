@@ -71,6 +71,8 @@ public final class ConfigTransfers {
         /** Nothing is published at all. */
         REFUSE,
         SKIP,
+        /** Also skips those that the history shows as deleted, so that repeating an import undoes no deletion. */
+        SKIP_ALSO_DELETED,
         REPLACE
     }
 
@@ -80,12 +82,20 @@ public final class ConfigTransfers {
         REPLACED,
         /** It exists already, and the import may not replace it. */
         SKIPPED,
+        /** It was deleted, and the import may not restore it. */
+        STAYS_DELETED,
         /** It exists already with this content. */
         UNCHANGED
     }
 
     /** One configuration of an import. */
-    public record Imported(ConfigKey key, Effect effect) {}
+    public record Imported(ConfigKey key, Effect effect) {
+
+        /** Whether it gets a new version. */
+        boolean isPublished() {
+            return effect == Effect.ADDED || effect == Effect.REPLACED;
+        }
+    }
 
     /** What an import would do, with an effect for each item. */
     public record Plan(List<Imported> effects, List<ConfigCommand> commands, boolean isRefused) {}
@@ -208,10 +218,11 @@ public final class ConfigTransfers {
 
             ConfigEntry entry = store.configs().find(key);
             ConfigVersion current = entry == null ? null : entry.current();
-            Effect effect = effect(current, item, existing);
-            effects.add(new Imported(key, effect));
+            Effect effect = effect(entry, item, existing);
+            Imported imported = new Imported(key, effect);
+            effects.add(imported);
             isRefused |= effect == Effect.SKIPPED && existing == Existing.REFUSE;
-            if (effect == Effect.ADDED || effect == Effect.REPLACED) {
+            if (imported.isPublished()) {
                 commands.add(new ConfigCommand.Publish(
                         key,
                         "",
@@ -241,9 +252,11 @@ public final class ConfigTransfers {
         }
     }
 
-    private static Effect effect(@Nullable ConfigVersion current, ConfigArchive.Item item, Existing existing) {
+    private static Effect effect(@Nullable ConfigEntry entry, ConfigArchive.Item item, Existing existing) {
+        ConfigVersion current = entry == null ? null : entry.current();
         if (current == null) {
-            return Effect.ADDED;
+            boolean wasDeleted = entry != null && entry.deletion() != null;
+            return wasDeleted && existing == Existing.SKIP_ALSO_DELETED ? Effect.STAYS_DELETED : Effect.ADDED;
         }
         boolean isEqual = ContentDigest.of(item.content()).equals(current.digest())
                 && current.attributes().has(item.attributes());
@@ -265,7 +278,7 @@ public final class ConfigTransfers {
                                 keys.get(0).namespace(),
                                 action,
                                 keys.stream()
-                                        .map(key -> publisher.removalOfOne(key, "", change))
+                                        .map(key -> publisher.removal(key, "", change))
                                         .toList())
                         .thenApply(revision -> null);
     }

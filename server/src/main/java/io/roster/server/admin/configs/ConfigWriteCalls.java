@@ -5,6 +5,7 @@ package io.roster.server.admin.configs;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.DeleteConfigRequest;
 import io.roster.proto.v1.DeleteConfigResponse;
+import io.roster.proto.v1.PromotedGray;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.PublishConfigResponse;
 import io.roster.proto.v1.RollbackConfigRequest;
@@ -20,6 +21,7 @@ import io.roster.server.config.GrayRule;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.text.ErrorText;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -42,22 +44,41 @@ public record ConfigWriteCalls(
             throw RegistryException.invalid("gray", "", ErrorText.GRAY_NAME.of());
         }
         GrayRule rule = request.getGray().isEmpty() ? null : ConfigDecoder.rule(request.getGray(), request.getRule());
-        ConfigCommand.Condition condition =
-                condition(request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null);
         ConfigChange change = change(caller, request.getMessage());
+        ConfigCommand endOfGray = request.hasPromotedGray() ? endOfGray(key, request, change) : null;
         return checks.accept(caller, key, request).thenCompose(accepted -> {
             PublishConfigResponse.Builder response =
                     PublishConfigResponse.newBuilder().setCheck(accepted.check());
 
             ConfigCommand command = new ConfigCommand.Publish(
-                    key, request.getGray(), rule, accepted.content(), accepted.attributes(), condition, change);
+                    key,
+                    request.getGray(),
+                    rule,
+                    accepted.content(),
+                    accepted.attributes(),
+                    accepted.condition(),
+                    change);
             if (request.getCheckOnly()) {
                 response.setMd5(ContentDigest.of(accepted.content()).md5Text());
                 return publisher.dryRun(caller, command).thenApply(done -> response.build());
             }
-            return execute(permit, command, request.getRequestKey())
+            // The publish comes last, so that the response has its revision.
+            ConfigCommand whole = endOfGray == null ? command : new ConfigCommand.Batch(List.of(endOfGray, command));
+            return execute(permit, whole, request.getRequestKey())
                     .thenApply(revision -> response.setRevision(revision).build());
         });
+    }
+
+    private static ConfigCommand endOfGray(ConfigKey key, PublishConfigRequest request, ConfigChange change) {
+        PromotedGray gray = request.getPromotedGray();
+        if (gray.getName().isEmpty()
+                || gray.getRevision() == 0
+                || !request.getGray().isEmpty()) {
+            throw RegistryException.invalid(
+                    "promoted_gray", gray.getName(), "a name and a revision, in a request without gray");
+        }
+        return new ConfigCommand.Remove(
+                key, ConfigRules.removedGray(gray.getName()), condition(gray.getRevision()), change);
     }
 
     private CompletableFuture<DeleteConfigResponse> delete(DeleteConfigRequest request, Caller caller) {

@@ -28,6 +28,7 @@ import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -57,7 +58,7 @@ public record ImportCall(
         String namespace = decoder.limits().namespace(request.getNamespace());
         permissions.authorizeSome(caller, Role.WRITE, namespace, IMPORT);
         ConfigTransfers.Existing existing = switch (request.getExisting()) {
-            case EXISTING_CONFIGS_SKIP -> ConfigTransfers.Existing.SKIP;
+            case EXISTING_CONFIGS_SKIP -> ConfigTransfers.Existing.SKIP_ALSO_DELETED;
             case EXISTING_CONFIGS_REPLACE -> ConfigTransfers.Existing.REPLACE;
             default -> ConfigTransfers.Existing.REFUSE;
         };
@@ -148,10 +149,7 @@ public record ImportCall(
 
     /** The revision of the rollout that the import ends, or 0. */
     private long supersededRollout(ConfigTransfers.Imported planned) {
-        ConfigEntry entry = switch (planned.effect()) {
-            case ADDED, REPLACED -> store.configs().find(planned.key());
-            case SKIPPED, UNCHANGED -> null;
-        };
+        ConfigEntry entry = planned.isPublished() ? store.configs().find(planned.key()) : null;
         return entry != null && entry.isRollingOut()
                 ? Objects.requireNonNull(entry.lastRollout()).revision()
                 : 0;
@@ -166,7 +164,7 @@ public record ImportCall(
             case ADDED, REPLACED ->
                 checks.ofFile(planned.key(), item.content(), item.attributes(), source, request.getStrict());
             // These replace nothing and reach no application.
-            case SKIPPED, UNCHANGED ->
+            case SKIPPED, STAYS_DELETED, UNCHANGED ->
                 new ConfigCheck(item.dataId(), item.content(), item.attributes(), null, source, false);
         };
         ConfigCheck.Result result = request.getForce() ? check.skip() : check.run();
@@ -175,25 +173,45 @@ public record ImportCall(
         }
         ImportedConfig.Builder imported = ImportedConfig.newBuilder()
                 .setKey(ConfigEncoder.key(planned.key()))
-                .setEffect(ImportedConfig.Effect.valueOf("EFFECT_" + planned.effect()))
+                .setEffect(encode(planned.effect()))
+                .setDeleted(planned.effect() == ConfigTransfers.Effect.STAYS_DELETED)
                 .setEndsRollout(supersededRollout(planned) != 0)
                 .setMd5(ContentDigest.of(item.content()).md5Text())
                 .setCheck(ConfigChecks.message(result));
         if (!result.problem().isEmpty()) {
             imported.setProblem(result.problem().text()).setCodedProblem(Sentences.encode(result.problem()));
         }
+        List<Sentence> warnings = new ArrayList<>(remainingGrays(planned));
         if (request.getCheckOnly() && dropsSealedValues(item, planned)) {
-            Sentence warning = ConfigText.SEALED_VALUES_DROPPED.of();
-            imported.getCheckBuilder().addWarnings(warning.text()).addCodedWarnings(Sentences.encode(warning));
+            warnings.add(ConfigText.SEALED_VALUES_DROPPED.of());
         }
+        imported.getCheckBuilder()
+                .addAllWarnings(Sentences.texts(warnings))
+                .addAllCodedWarnings(Sentences.encodeAll(warnings));
         return imported.build();
     }
 
-    private boolean dropsSealedValues(ConfigArchive.Item item, ConfigTransfers.Imported planned) {
-        ConfigEntry entry = switch (planned.effect()) {
-            case ADDED, REPLACED -> store.configs().findOrInherit(planned.key());
-            case SKIPPED, UNCHANGED -> null;
+    private static ImportedConfig.Effect encode(ConfigTransfers.Effect effect) {
+        return switch (effect) {
+            case ADDED -> ImportedConfig.Effect.EFFECT_ADDED;
+            case REPLACED -> ImportedConfig.Effect.EFFECT_REPLACED;
+            case SKIPPED, STAYS_DELETED -> ImportedConfig.Effect.EFFECT_SKIPPED;
+            case UNCHANGED -> ImportedConfig.Effect.EFFECT_UNCHANGED;
         };
+    }
+
+    /** A warning for each gray version whose clients do not get the new content. */
+    private List<Sentence> remainingGrays(ConfigTransfers.Imported planned) {
+        ConfigEntry entry = planned.isPublished() ? store.configs().find(planned.key()) : null;
+        return entry == null
+                ? List.of()
+                : entry.grays().stream()
+                        .map(gray -> ConfigText.GRAY_STAYS.of(gray.name()))
+                        .toList();
+    }
+
+    private boolean dropsSealedValues(ConfigArchive.Item item, ConfigTransfers.Imported planned) {
+        ConfigEntry entry = planned.isPublished() ? store.configs().findOrInherit(planned.key()) : null;
         if (entry == null || entry.current() == null || SecretChecks.hasSealedValue(item.content())) {
             return false;
         }

@@ -152,9 +152,9 @@ public final class RolloutCalls {
         PublishConfigRequest given = request.getPublish();
         ConfigKey key = decoder.configKey(given.getKey());
         Permit permit = permissions.authorizeOperation(caller, key, "Config.StartRollout");
-        if (!given.getGray().isEmpty() || given.hasRule() || given.getCheckOnly()) {
+        if (!given.getGray().isEmpty() || given.hasRule() || given.hasPromotedGray() || given.getCheckOnly()) {
             throw RegistryException.invalid(
-                    "publish", "a field that rollouts do not support", "no gray, rule or check_only");
+                    "publish", "a field that rollouts do not support", "no gray, rule, promoted_gray or check_only");
         }
         if (request.getExclusionsCount() > MAX_EXCLUSIONS) {
             throw RegistryException.invalid("exclusions", request.getExclusionsCount(), "at most " + MAX_EXCLUSIONS);
@@ -166,14 +166,18 @@ public final class RolloutCalls {
         Steps steps = Steps.of(request.getSteps());
         Criteria criteria = criteria(request, steps);
         ConfigChange change = publisher.change(caller, ConfigRules.message(given.getMessage()));
-        var condition = new ConfigCommand.Condition(
-                given.hasExpectedRevision() ? (Long) given.getExpectedRevision() : null, null);
         long requestKey = NativeDecoder.requestKey(given.getRequestKey(), key.toString());
         return checks.accept(caller, key, given)
                 .thenApplyAsync(
                         accepted -> {
                             var publish = new ConfigCommand.Publish(
-                                    key, "", null, accepted.content(), accepted.attributes(), condition, change);
+                                    key,
+                                    "",
+                                    null,
+                                    accepted.content(),
+                                    accepted.attributes(),
+                                    accepted.condition(),
+                                    change);
                             List<Sentence> found =
                                     warnings.of(key, criteria.failIf(), exclusions, visibleTo(caller, key));
                             RolloutStatus started =

@@ -14,10 +14,11 @@ import io.roster.server.outcome.RegistryException;
 import java.text.ParseException;
 import java.util.regex.Pattern;
 import javax.crypto.SecretKey;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One encrypted value: a prefix and a compact JWE (RFC 7516). Its header names the key and the scope, which only
- * decryption authenticates. Immutable.
+ * decryption authenticates. After a reseal, it also names the {@linkplain #origin origin}. Immutable.
  */
 public record SealedValue(String text, String keyId, SecretScope scope) {
 
@@ -30,6 +31,7 @@ public record SealedValue(String text, String keyId, SecretScope scope) {
     private static final String NAMESPACE = "ns";
     private static final String NAME = "name";
     private static final String PREFIX = "prefix";
+    private static final String ORIGIN = "origin";
 
     /** Reads the header; FAILED_PRECONDITION if the string is no sealed value. */
     public static SealedValue parse(String text) {
@@ -46,13 +48,25 @@ public record SealedValue(String text, String keyId, SecretScope scope) {
         throw damaged();
     }
 
-    static SealedValue encrypt(String plain, SecretScope scope, String keyId, SecretKey key) {
-        JWEHeader header = new JWEHeader.Builder(JWEAlgorithm.DIR, EncryptionMethod.A256GCM)
+    /**
+     * Identifies the seal that has created this value, by its random initialization vector. Reseals keep it, so values
+     * with the same origin have the same plain text. Comparing plain texts instead would let a writer test guesses.
+     */
+    public String origin() {
+        JWEObject jwe = jwe(text);
+        return jwe.getHeader().getCustomParam(ORIGIN) instanceof String first ? first : String.valueOf(jwe.getIV());
+    }
+
+    /** @param origin that of the value that is resealed; null for a new value */
+    static SealedValue encrypt(String plain, SecretScope scope, @Nullable String origin, String keyId, SecretKey key) {
+        JWEHeader.Builder header = new JWEHeader.Builder(JWEAlgorithm.DIR, EncryptionMethod.A256GCM)
                 .keyID(keyId)
                 .customParam(NAMESPACE, scope.namespace())
-                .customParam(scope.isPrefix() ? PREFIX : NAME, scope.name())
-                .build();
-        JWEObject jwe = new JWEObject(header, new Payload(plain));
+                .customParam(scope.isPrefix() ? PREFIX : NAME, scope.name());
+        if (origin != null) {
+            header.customParam(ORIGIN, origin);
+        }
+        JWEObject jwe = new JWEObject(header.build(), new Payload(plain));
         try {
             jwe.encrypt(new DirectEncrypter(key));
         } catch (JOSEException unsupported) {

@@ -103,13 +103,15 @@ public final class SecretKeys {
     }
 
     public SealedValue seal(String plain, SecretScope scope) {
-        return SealedValue.encrypt(plain, scope, firstId(), key(firstId()));
+        return SealedValue.encrypt(plain, scope, null, firstId(), key(firstId()));
     }
 
     /** The same value under the first key. */
     public SealedValue reseal(SealedValue value) {
         String plain = value.decrypt(key(value.keyId()));
-        return value.keyId().equals(firstId()) ? value : seal(plain, value.scope());
+        return value.keyId().equals(firstId())
+                ? value
+                : SealedValue.encrypt(plain, value.scope(), value.origin(), firstId(), key(firstId()));
     }
 
     /** The plain text of one value that a configuration stores. */

@@ -215,7 +215,7 @@ public final class ConfigHandlers {
     private void remove(Request request) {
         ConfigBody body = request.body().config;
         ConfigKey key = key(body);
-        ConfigCommand command = publisher.removalOfOne(
+        ConfigCommand command = publisher.removal(
                 key, body.tag.isEmpty() ? "" : ConfigNames.TAG + body.tag, publisher.change(request.caller(), ""));
         answer(request, publisher.execute(permissions.authorizeWrite(request.caller(), key, request.type()), command));
     }

@@ -69,13 +69,15 @@ final class ConfigServerCalls {
         }
         String group = FormReader.configGroup(parameters);
         String namespace = reader.namespace(parameters);
-        ConfigQuota present = store.configs().quota(namespace, group);
-        int most = parameters.number("quota", present == null ? 0 : present.configs(), 0, Integer.MAX_VALUE);
-        int bytes = parameters.number(
-                "maxSize", present == null ? 0 : present.contentBytes(), 0, ConfigRules.MAX_CONTENT_BYTES);
-        ConfigQuota quota = new ConfigQuota(namespace, group, most, bytes);
+        Integer most = limit(parameters, "quota", Integer.MAX_VALUE);
+        Integer bytes = limit(parameters, "maxSize", ConfigRules.MAX_CONTENT_BYTES);
         exchange.answerWhen(
-                publisher.setQuota(exchange.caller(), exchange.action(), quota), done -> exchange.data(true));
+                publisher.setQuota(exchange.caller(), exchange.action(), namespace, group, most, bytes),
+                done -> exchange.data(true));
+    }
+
+    private static @Nullable Integer limit(Parameters parameters, String name, int most) {
+        return parameters.find(name) == null ? null : (Integer) parameters.number(name, 0, 0, most);
     }
 
     void health(Exchange exchange) {

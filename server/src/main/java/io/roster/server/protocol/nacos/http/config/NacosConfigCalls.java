@@ -314,7 +314,7 @@ final class NacosConfigCalls {
     }
 
     private void remove(Exchange exchange, ConfigKey key, String gray, Object answerOfVersion1) {
-        ConfigCommand command = publisher.removalOfOne(key, gray, change(exchange));
+        ConfigCommand command = publisher.removal(key, gray, change(exchange));
         execute(
                 exchange,
                 permissions.authorizeWrite(exchange.caller(), key, exchange.action()),
