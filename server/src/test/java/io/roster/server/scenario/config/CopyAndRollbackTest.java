@@ -217,6 +217,13 @@ class CopyAndRollbackTest {
     }
 
     @Test
+    void anInheritedConfigurationIsDeletedOnlyWhereItIsStored() {
+        publish(version("staging", "pool: 1\n"));
+
+        assertThat(run(1, "config delete NAME -n preview")).contains("inherited from namespace staging");
+    }
+
+    @Test
     void aRollbackLeavesARunningRolloutToItsOwnCommand() {
         publish(version("prod", "pool: 1\n"));
         long stable = publish(version("prod", "pool: 2\n"));
@@ -234,9 +241,9 @@ class CopyAndRollbackTest {
     void aRollbackDoesNotReplaceAChangeThatArrivesMeanwhile() {
         publish(version("prod", "pool: 1\n"));
         publish(version("prod", "pool: 2\n"));
-        publish(gray("prod"));
+        run(0, "config delete NAME -n prod");
 
-        assertThat(run(1, ROLLBACK, publishingAfter("trial"))).contains("aborted");
+        assertThat(run(1, ROLLBACK, publishingAfter("this restores it"))).contains("aborted");
         assertThat(stored("prod").getContent()).isEqualTo("by: colleague\n");
     }
 

@@ -33,6 +33,8 @@ import io.roster.server.fixture.server.Site;
 import io.roster.server.loop.Threads;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -96,6 +98,28 @@ class SecretRotationTest extends SecretSites {
                                 .setToRevision(former)
                                 .build()))
                 .hasMessageContaining("is missing");
+    }
+
+    @Test
+    void aRollbackSkipsResealsButNotANewSecretUnderANewKey() throws Exception {
+        site.publish(NAME, sealed("wrong"));
+        for (String keys : List.of(nextKey + "\n" + firstKey, SecretKeys.newKey() + "\n" + nextKey + "\n" + firstKey)) {
+            restartWith(keys);
+            assertThat(secrets().reseal(ResealRequest.getDefaultInstance()).getResealedCount())
+                    .isOne();
+        }
+
+        rollBack();
+        assertThat(read(application, NAME)).isEqualTo(PLAIN);
+
+        site.publish(NAME, sealed("correct-house"));
+        rollBack();
+        assertThat(read(application, NAME)).isEqualTo(PLAIN);
+    }
+
+    private void rollBack() throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), operator.secret());
+        site.roster("config", "rollback", NAME, "--token-file=" + token);
     }
 
     @Test

@@ -100,9 +100,11 @@ public final class ConfigChanges {
 
         @Override
         protected void run(Connection server, PrintWriter out) throws IOException {
-            long revision = revision(server);
-            PublishConfigRequest.Builder request = publication(server, isForced);
-            Configuration before = revision == 0 ? Configuration.getDefaultInstance() : get(server, revision);
+            ConfigVersions versions = ConfigVersions.read(server, key());
+            Configuration stable = versions.stable();
+            PublishConfigRequest.Builder request =
+                    versions.expecting(stable.getRevision(), publication(stable, isForced));
+            Configuration before = versions.withContent(server, stable);
             Path draft = Files.writeString(
                     Files.createTempFile(
                             "roster-",
@@ -122,7 +124,6 @@ public final class ConfigChanges {
                             request.setContent(content)
                                     .setEncryptedDataKey(before.getEncryptedDataKey())
                                     .setMessage(message)
-                                    .setExpectedRevision(revision)
                                     .build(),
                             out);
                 }
@@ -190,7 +191,7 @@ public final class ConfigChanges {
         }
     }
 
-    @Command(description = "Deletes a configuration. Its history is kept.")
+    @Command(description = "Deletes a configuration with its gray versions. Its history is kept.")
     public static final class Delete extends SingleConfigCommand {
         @Option(
                 names = {"-m", "--message"},
@@ -203,9 +204,7 @@ public final class ConfigChanges {
 
         @Override
         protected void run(Connection server, PrintWriter out) throws IOException {
-            if (revision(server) == 0) {
-                throw notFound();
-            }
+            checkHasOwnVersion(ConfigVersions.read(server, key()));
             DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
             WriteReport report = new WriteReport(this, server, key());
             DeleteConfigResponse deleted = server.configs()
@@ -215,6 +214,18 @@ public final class ConfigChanges {
                             .build());
             report.deleted(deleted, out);
             wait.await(List.of(key()), deleted.getRevision(), out);
+        }
+
+        private void checkHasOwnVersion(ConfigVersions versions) {
+            if (versions.own().getRevision() != 0 || !versions.grayNames().isEmpty()) {
+                return;
+            }
+            if (versions.isInherited()) {
+                throw new CommandException("nothing was deleted, because " + key().getDataId()
+                        + " is inherited from namespace " + versions.ancestor() + ". To delete it there, use -n "
+                        + versions.ancestor());
+            }
+            throw notFound();
         }
     }
 }

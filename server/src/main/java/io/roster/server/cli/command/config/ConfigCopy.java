@@ -147,9 +147,7 @@ record ConfigCopy(ConfigVersions source, Configuration copied, ConfigVersions ta
                 .setDescription(copied.getDescription())
                 .setEncryptedDataKey(copied.getEncryptedDataKey())
                 .setStrict(true);
-        return target.isInherited()
-                ? request.setExpectedRevision(0).setBaseRevision(expectedRevision)
-                : request.setExpectedRevision(expectedRevision);
+        return target.expecting(expectedRevision, request);
     }
 
     /** For {@link WriteWarnings}. The source is among them, so that it is not suggested as a similar name. */

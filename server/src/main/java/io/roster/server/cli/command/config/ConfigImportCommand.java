@@ -60,7 +60,7 @@ public final class ConfigImportCommand extends ServerCommand {
             paramLabel = "RULE",
             // Fixed text: scripts pass this value of the option.
             description = "How to handle existing configurations with different content: refuse (default), skip or "
-                    + "replace.")
+                    + "replace. With skip, deleted configurations stay deleted.")
     private String existing = "refuse";
 
     @Option(names = "--dry-run", description = "Show what would be imported, and change nothing.")
@@ -100,6 +100,9 @@ public final class ConfigImportCommand extends ServerCommand {
             directory.leftOut().forEach(each -> leftOut.add(each.toString()));
         } else {
             request.setArchive(ByteString.copyFrom(file.read(ConfigRules.MAX_CONTENT_BYTES, ConfigArchive.SMALLER)));
+        }
+        if (request.getExisting() == ExistingConfigs.EXISTING_CONFIGS_SKIP) {
+            DeletedImports.checkNoneIsRestored(server, request.build());
         }
         ImportConfigsResponse result = server.configs().import_(request.build());
         report(result.toBuilder().addAllLeftOut(leftOut).build(), out);
@@ -149,8 +152,7 @@ public final class ConfigImportCommand extends ServerCommand {
             if (each.hasCheck() && each.getCheck().getCheckedAs().isEmpty() && !isForced) {
                 invocation.warn(name + ": the syntax was not checked");
             }
-            String effect = each.getProblem().isEmpty() ? Table.words(each.getEffect()) : "rejected";
-            table.row(each.getKey().getGroup(), each.getKey().getDataId(), effect, each.getProblem());
+            table.row(each.getKey().getGroup(), each.getKey().getDataId(), effect(each), each.getProblem());
         }
         result.getLeftOutList().forEach(each -> table.row("", "", "left out", each));
         print(result, table, out);
@@ -162,5 +164,12 @@ public final class ConfigImportCommand extends ServerCommand {
             throw new CommandException("nothing was imported, because some configurations exist already with different"
                     + " content. Use --existing skip or --existing replace");
         }
+    }
+
+    private static String effect(ImportedConfig config) {
+        if (!config.getProblem().isEmpty()) {
+            return "rejected";
+        }
+        return config.getDeleted() ? "skipped, was deleted" : Table.words(config.getEffect());
     }
 }

@@ -7,6 +7,7 @@ import io.roster.proto.v1.PublishConfigResponse;
 import io.roster.proto.v1.RollbackConfigRequest;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
+import io.roster.server.config.secret.SealedValues;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -25,7 +26,7 @@ public final class ConfigRollbackCommand extends SingleConfigCommand {
             arity = "0..1",
             paramLabel = "REVISION",
             description = "A revision from roster config history. Default: the latest stable version with different"
-                    + " content, so a second rollback undoes the first.")
+                    + " content, so a second rollback undoes the first. A reseal does not count as a difference.")
     private @Nullable Long revision;
 
     @Option(
@@ -40,7 +41,7 @@ public final class ConfigRollbackCommand extends SingleConfigCommand {
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
         RollbackConfigRequest request = revision == null
-                ? toPrevious(ConfigVersions.read(server, key()))
+                ? toPrevious(server, ConfigVersions.readWithPrevious(server, key()))
                 : RollbackConfigRequest.newBuilder()
                         .setKey(key())
                         .setToRevision(revision)
@@ -54,13 +55,18 @@ public final class ConfigRollbackCommand extends SingleConfigCommand {
     }
 
     /** The server rejects the request if somebody publishes after these versions were read. */
-    private RollbackConfigRequest toPrevious(ConfigVersions versions) {
+    private RollbackConfigRequest toPrevious(Connection server, ConfigVersions versions) {
         String name = DeliveryText.name(key());
         if (versions.isRollingOut()) {
             throw new CommandException("nothing was rolled back, because a rollout is running. To return its listeners"
                     + " to the stable version, run: roster rollout abort " + name);
         }
-        Configuration previous = versions.previous().orElseThrow(() -> noPrevious(versions));
+        long previous = versions.history().hasPreviousRevision()
+                ? versions.history().getPreviousRevision()
+                : previousOnOldServer(server, versions);
+        if (previous == 0) {
+            throw noPrevious(versions);
+        }
         if (versions.isInherited()) {
             invocation.warn(
                     "the last change deleted it, so this restores it. It then no longer inherits changes from namespace "
@@ -68,14 +74,35 @@ public final class ConfigRollbackCommand extends SingleConfigCommand {
         } else if (versions.stable().getRevision() == 0) {
             invocation.warn("the last change deleted it, so this restores it");
         }
-        versions.grayNames()
-                .forEach(gray -> invocation.warn("the gray version " + gray + " stays, and its clients keep it"));
         return RollbackConfigRequest.newBuilder()
                 .setKey(key())
-                .setToRevision(previous.getRevision())
+                .setToRevision(previous)
                 .setExpectedRevision(versions.own().getRevision())
-                .setMessage(message.isEmpty() ? "rolled back to revision " + previous.getRevision() : message)
+                .setMessage(message.isEmpty() ? "rolled back to revision " + previous : message)
                 .build();
+    }
+
+    /** A server of 0.9 does not name the revision, and its sealed values do not show a reseal. */
+    private static long previousOnOldServer(Connection server, ConfigVersions versions) {
+        Configuration current = versions.own();
+        Configuration previous = versions.stableHistory().stream()
+                .filter(each -> !each.getRemoved() && !each.getMd5().equals(current.getMd5()))
+                .findFirst()
+                .orElse(Configuration.getDefaultInstance());
+        if (previous.getRevision() == 0) {
+            return 0;
+        }
+        String before = versions.withContent(server, previous).getContent();
+        boolean mayBeReseal = SealedValues.occurIn(before)
+                && SealedValues.abbreviate(before)
+                        .equals(SealedValues.abbreviate(
+                                versions.withContent(server, current).getContent()));
+        if (mayBeReseal) {
+            throw new CommandException("nothing was rolled back, because revision " + previous.getRevision()
+                    + " differs only in sealed values, and a server of 0.9 cannot tell a new secret from a reseal."
+                    + " Name a revision from roster config history");
+        }
+        return previous.getRevision();
     }
 
     private CommandException noPrevious(ConfigVersions versions) {

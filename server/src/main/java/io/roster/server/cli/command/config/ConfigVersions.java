@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.config;
 
-import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.ConfigHistoryRequest;
 import io.roster.proto.v1.ConfigHistoryResponse;
 import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
+import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.Hints;
 import io.roster.server.config.Steps;
@@ -18,21 +18,25 @@ import java.util.Optional;
 record ConfigVersions(ConfigKey key, ConfigHistoryResponse history) {
 
     static ConfigVersions read(Connection server, ConfigKey key) {
-        return read(server.configs(), key);
+        return new ConfigVersions(key, server.configs().history(request(key).build()));
     }
 
-    private static ConfigVersions read(ConfigGrpc.ConfigBlockingStub configs, ConfigKey key) {
+    /** The same with the revision to which a rollback returns. */
+    static ConfigVersions readWithPrevious(Connection server, ConfigKey key) {
         return new ConfigVersions(
-                key,
-                configs.history(ConfigHistoryRequest.newBuilder()
-                        .setKey(key)
-                        .setLinearizable(true)
-                        .build()));
+                key, server.configs().history(request(key).setFindPrevious(true).build()));
+    }
+
+    private static ConfigHistoryRequest.Builder request(ConfigKey key) {
+        return ConfigHistoryRequest.newBuilder().setKey(key).setLinearizable(true);
     }
 
     /** Empty if they cannot be read quickly. */
     static Optional<ConfigVersions> tryRead(Connection server, ConfigKey key) {
-        return Hints.read(server.configs(), configs -> read(configs, key));
+        return Hints.read(
+                        server.configs(),
+                        configs -> configs.history(request(key).build()))
+                .map(history -> new ConfigVersions(key, history));
     }
 
     /** The namespace's own stable version. Its revision is 0 if there is none. */
@@ -55,14 +59,6 @@ record ConfigVersions(ConfigKey key, ConfigHistoryResponse history) {
     /** The namespace that stores an inherited version. */
     String ancestor() {
         return history.getInherited().getKey().getNamespace();
-    }
-
-    /** The newest own stable version whose content differs from the current one; after a deletion, the deleted one. */
-    Optional<Configuration> previous() {
-        String currentMd5 = own().getMd5();
-        return stableHistory().stream()
-                .filter(each -> !each.getRemoved() && !each.getMd5().equals(currentMd5))
-                .findFirst();
     }
 
     boolean isRollingOut() {
@@ -88,6 +84,14 @@ record ConfigVersions(ConfigKey key, ConfigHistoryResponse history) {
                         .setRevision(version.getRevision())
                         .setLinearizable(true)
                         .build());
+    }
+
+    /** Makes a publish fail unless the stable version, own or inherited, has this revision. */
+    PublishConfigRequest.Builder expecting(long revision, PublishConfigRequest.Builder request) {
+        // A server of 0.9 compares an inherited version only with the base revision.
+        return isInherited()
+                ? request.setExpectedRevision(0).setBaseRevision(revision)
+                : request.setExpectedRevision(revision);
     }
 
     List<Configuration> stableHistory() {

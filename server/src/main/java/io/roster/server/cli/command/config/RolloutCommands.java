@@ -194,6 +194,7 @@ public final class RolloutCommands {
                                     .setFinish(true)
                                     .build()),
                     out);
+            ConfigVersions.tryRead(server, key()).ifPresent(new WriteWarnings(server, invocation)::remainingGrays);
         }
     }
 

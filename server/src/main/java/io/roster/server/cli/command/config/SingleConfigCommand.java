@@ -68,17 +68,14 @@ abstract class SingleConfigCommand extends ServerCommand {
                         .build());
     }
 
-    /** The revision in force; 0 if there is none. */
+    /** The revision of the stable version, own or inherited; 0 if there is none. */
     final long revision(Connection server) {
         return current(server).getRevision();
     }
 
-    /** The version in force, without its content; empty if there is none. */
+    /** The stable version, own or inherited, without its content; empty if there is none. */
     final Configuration current(Connection server) {
-        return versions(server).stream()
-                .findFirst()
-                .filter(each -> !each.getRemoved())
-                .orElse(Configuration.getDefaultInstance());
+        return new ConfigVersions(key(), history(server)).stable();
     }
 
     /** A request for this configuration, with the strict check. Call it before the user types the content. */

@@ -39,7 +39,9 @@ final class WriteReport {
     }
 
     void published(PublishConfigResponse response, String content, PrintWriter out) {
-        boolean creates = print(response, "", out) == WriteEffect.CREATED;
+        Optional<String> ancestor = before.filter(ConfigVersions::isInherited).map(ConfigVersions::ancestor);
+        boolean creates = print(response, "", out) == WriteEffect.CREATED && ancestor.isEmpty();
+        ancestor.ifPresent(namespace -> warnings.endsInheritance(key, namespace));
         warnings.print(
                 List.of(WriteWarnings.write(key, content).setCreates(creates).build()), response.getRevision());
     }
@@ -63,6 +65,7 @@ final class WriteReport {
         WriteEffect effect = effect(response.getRevision());
         // Fixed text: scripts read the revision from it.
         print(response, effect, detail + " Published as revision " + response.getRevision() + '.', out);
+        before.ifPresent(warnings::remainingGrays);
         return effect;
     }
 

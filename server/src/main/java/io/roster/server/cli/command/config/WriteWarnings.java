@@ -13,6 +13,7 @@ import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.Hints;
 import io.roster.server.cli.command.common.Invocation;
 import io.roster.server.config.ContentDigest;
+import io.roster.server.text.ConfigText;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -30,9 +31,10 @@ record WriteWarnings(Connection server, Invocation invocation) {
 
     /** Warns about a rollout that is about to start. */
     void beforeRollout(ConfigKey key, String content) {
-        boolean creates = ConfigVersions.tryRead(server, key)
-                .filter(versions -> versions.stable().getRevision() == 0)
-                .isPresent();
+        Optional<ConfigVersions> before = ConfigVersions.tryRead(server, key);
+        before.ifPresent(this::remainingGrays);
+        boolean creates =
+                before.filter(versions -> versions.stable().getRevision() == 0).isPresent();
         print(List.of(write(key, content).setCreates(creates).build()), 0);
     }
 
@@ -64,6 +66,17 @@ record WriteWarnings(Connection server, Invocation invocation) {
 
     void endsRollout(ConfigKey key) {
         warn(key, "This change ends its running rollout.");
+    }
+
+    void endsInheritance(ConfigKey key, String ancestor) {
+        warn(key, "It no longer inherits changes from namespace " + ancestor + '.');
+    }
+
+    /** Names the gray versions whose clients do not get a new stable version. */
+    void remainingGrays(ConfigVersions versions) {
+        versions.grayNames()
+                .forEach(gray ->
+                        warn(versions.key(), ConfigText.GRAY_STAYS.of(gray).text()));
     }
 
     private void warn(ConfigKey key, String text) {

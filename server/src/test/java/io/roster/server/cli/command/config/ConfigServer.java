@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A durable server that keeps one version of each configuration, and commands against it. They may run at once. */
 public final class ConfigServer implements AutoCloseable {
@@ -104,6 +105,10 @@ public final class ConfigServer implements AutoCloseable {
 
     /** Starts a command as a process. It writes to the files out and err of its directory. */
     static Process launch(Path folder, List<String> words) throws IOException {
+        return launch(folder, words, Map.of());
+    }
+
+    static Process launch(Path folder, List<String> words, Map<String, String> variables) throws IOException {
         ProcessBuilder java = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
@@ -118,6 +123,7 @@ public final class ConfigServer implements AutoCloseable {
         java.command().addAll(words);
         java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
         java.environment().put("XDG_CONFIG_HOME", folder.toString());
+        java.environment().putAll(variables);
         return java.start();
     }
 
