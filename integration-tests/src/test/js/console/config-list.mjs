@@ -171,12 +171,15 @@ await see('There is no such configuration.');
 await hasFocus();
 assert.equal((await get('prod', 'rolling')).content, 'old');
 
-// A new configuration is in the selected namespace.
+// A new configuration is in the selected namespace, and needs a free name.
 await selectNamespace('test');
 await click('New configuration');
 await dialog.locator('[name=dataId]:focus').fill('raced');
 await page.keyboard.press('Enter');
-await page.waitForURL(/config\/test\/DEFAULT_GROUP\/raced/);
+await see('The configuration raced exists already.');
+await dialog.locator('[name=dataId]').fill('fresh');
+await page.keyboard.press('Enter');
+await page.waitForURL(/config\/test\/DEFAULT_GROUP\/fresh/);
 
 // A user who may only read prod compares with it, and copies only from it.
 async function compare(source, target) {

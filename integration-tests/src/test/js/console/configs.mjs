@@ -127,6 +127,20 @@ await closed();
 await see('There is no gray version.');
 assert.equal(await read('shop.yaml'), 'limit: 9');
 
+// A gray version keeps its priority, for which the form has no field.
+await call('Config/Publish', { key: { dataId: 'shop.yaml' }, gray: 'trial', content: 'a: 1', rule: { tag: 'a', priority: 7 } });
+await see('tag a');
+await tab('Content');
+await setContent(page, 'limit: 10');
+await chooseGray();
+await click('Publish the gray version');
+await see('Updated the gray version trial');
+assert.deepEqual((await call('Config/History', { key: { dataId: 'shop.yaml' } })).grays[0].rule, { percent: 100, priority: 7 });
+await confirm('Discard', 'Discard');
+await call('Config/Delete', { key: { dataId: 'shop.yaml' }, gray: 'trial' });
+await tab('Gray versions');
+await see('There is no gray version.');
+
 // A gray release that is replaced or ended while its dialog is open is not published for all.
 const trial = { key: { dataId: 'shop.yaml' }, gray: 'trial' };
 const publishTrial = (content) => call('Config/Publish', { ...trial, content, rule: { tag: 'trial' } });
@@ -201,3 +215,17 @@ await open('config/public/DEFAULT_GROUP/old.yaml');
 await see('The changes overlap.');
 await confirm('Discard', 'Discard');
 await inEditor('old: published');
+
+// A draft that is too large for localStorage survives a reload, until it is discarded.
+await publish('large.txt', 'a line of forty characters, for the size\n'.repeat(15_000));
+await open('config/public/DEFAULT_GROUP/large.txt');
+await inEditor('a line of forty');
+await editor.press('ControlOrMeta+Home');
+await page.keyboard.insertText('my edit\n');
+await page.waitForFunction(() => localStorage.getItem('draft large public/DEFAULT_GROUP/large.txt'));
+await page.reload();
+await inEditor('my edit');
+await confirm('Discard', 'Discard');
+await page.reload();
+await inEditor('a line of forty');
+assert.equal(await page.getByText('my edit').count(), 0);

@@ -3,7 +3,7 @@
 
 // What became of the last change of a configuration.
 import { html, useRef, useState } from './preact.js';
-import { call } from './api.js';
+import { call, lookUp, useCall } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
 import { isInherited } from './config-versions.js';
@@ -81,6 +81,18 @@ function Outcome({ config: { key }, version, isNew, children }) {
     ${' '}${sentencesOf(summary)}</p>`;
 }
 
+/** @param {{ config: ConfigState, onChosen: (version: Version) => void }} props */
+function RestorePrevious({ config: { key, stable }, onChosen }) {
+  const { data } = useCall('Config/History', { key, findPrevious: true }, 'tick', lookUp);
+  /** @type {Version[]} */
+  const versions = data?.versions?.filter((/** @type {Version} */ each) => !each.gray) ?? [];
+  // A member that lags behind responds about an earlier change.
+  const previous = versions[0]?.revision === stable.revision
+    && versions.find((each) => each.revision === data.previousRevision);
+  return previous && html`<button type="button" onClick=${() => onChosen(previous)}>
+    ${t('Restore the previous content')}</button>`;
+}
+
 /** @param {{ config: ConfigState }} props */
 export function Delivery({ config }) {
   const { key, stable, versions, grays } = config;
@@ -88,15 +100,14 @@ export function Delivery({ config }) {
   // The dialog outlives the notice, which ends when the rejecting listeners leave.
   const [restored, setRestored] = useState(null);
   if (!mayWrite(key)) return null;
-  const previous = isInherited(key, stable) ? undefined : versions.filter((each) => !each.gray && !each.removed)[1];
   const shown = [stable, ...grays.filter((each) => each.revision === versions[0]?.revision)];
   /** @param {object} request */
   const restore = (request) => call('Config/Rollback', { ...request, toRevision: restored.revision });
   return html`<div class="config-delivery" aria-live="polite">
     ${shown.filter((each) => each.revision !== '0').map((each) => html`<${Outcome} key=${each.revision}
         config=${config} version=${each} isNew=${!firstSeen.includes(each.revision)}>
-      ${each === stable && previous && html`<button type="button" onClick=${() => setRestored(previous)}>
-        ${t('Restore the previous content')}</button>`}<//>`)}</div>
+      ${each === stable && !isInherited(key, stable)
+        && html`<${RestorePrevious} config=${config} onChosen=${setRestored} />`}<//>`)}</div>
     ${restored && html`<${ReplaceDialog} config=${config} version=${restored} run=${restore} button=${t('Restore')}
       title=${t('Restore revision {0}', revisionText(restored.revision))} onClose=${() => setRestored(null)} />`}`;
 }

@@ -79,7 +79,7 @@ export function Editor({ config, onPublished }) {
   // The draft outlives the start of a canary or a gray release, so that a rollback does not lose it.
   useEffect(() => {
     if (draft && number(stable.revision) > number(draft.base.revision) && isPublished(draft)) save(null);
-  }, [stable.revision]);
+  }, [stable.revision, draft === undefined]);
   /** @type {(outcome: string, revision?: string) => void} */
   const onDone = (outcome, revision) => {
     if (revision) {
@@ -96,6 +96,7 @@ export function Editor({ config, onPublished }) {
     edit(resolved);
     card.current.querySelector('textarea')?.focus();
   };
+  if (draft === undefined) return null;
   const isReadOnly = !mayWrite(key);
   const hasConflict = shown.base.revision !== stable.revision;
   const onType = (/** @type {{ target: HTMLSelectElement }} */ { target }) => edit({ type: target.value });

@@ -8,7 +8,7 @@ import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
 import { useContent, useOperatorCall } from './config-versions.js';
 import { Difference } from './difference.js';
-import { Action, Failure, Table } from './parts.js';
+import { Action, Table } from './parts.js';
 import { number, revisionText, t } from './text.js';
 
 /** @import { ConfigKey, ConfigState, GrayRule, Version } from './config-versions.js' */
@@ -42,9 +42,10 @@ export function GrayFields({ configKey, content, replaced, onChange }) {
   const [fields, setFields] = useState({ gray: '', kind: 'percent', value: '' });
   const { gray, kind, value } = fields;
   useLayoutEffect(() => {
-    const rule = { [kind]: kind === 'percent' ? Number(value) : value };
+    // The form has no field for the priority, and a rule is replaced as a whole.
+    const rule = { [kind]: kind === 'percent' ? Number(value) : value, priority: replaced?.rule?.priority };
     onChange({ gray, rule: kinds[kind].complete.test(value) ? rule : undefined });
-  }, [fields]);
+  }, [fields, replaced]);
   /** @type {import('./config-listeners.js').Listener[]} */
   const listeners = useOperatorCall('Config/ListListeners', { key: configKey }, 'once').data?.listeners ?? [];
   /** @type {Record<string, string[]>} */
@@ -71,20 +72,23 @@ export function GrayFields({ configKey, content, replaced, onChange }) {
 /** @param {{ config: ConfigState }} props */
 export function Grays({ config }) {
   const [promoted, setPromoted] = useState(null);
-  const [endError, setEndError] = useState(null);
   /** @param {Version} version */
   const end = async ({ gray, revision }) => {
-    setEndError(null);
     await call('Config/Delete', { key: config.key, gray, expectedRevision: revision });
     config.reload();
   };
   /** @param {{ message: string }} request @param {Version} version */
   const promote = async (request, version) => {
-    const { content, type, encryptedDataKey, gray } = version;
-    // The expected revision covers only the stable version.
-    if (!isInForce(version, await call('Config/History', { key: config.key }))) throw new Error(OUTDATED);
-    await call('Config/Publish', { ...request, content, type, encryptedDataKey, message: request.message || gray });
-    await end(version).catch(setEndError);
+    const { content, type, encryptedDataKey, gray, revision } = version;
+    const message = request.message || gray;
+    const promotedGray = { name: gray, revision };
+    try {
+      await call('Config/Publish', { ...request, content, type, encryptedDataKey, message, promotedGray });
+    } catch (error) {
+      // The conflict may be with the stable version or with the gray one.
+      const isOutdated = error.code === 'aborted' && !isInForce(version, await call('Config/History', { key: config.key }));
+      throw isOutdated ? new Error(OUTDATED) : error;
+    }
   };
   /** @type {[string, (row: Version) => unknown, string?][]} */
   const columns = [
@@ -97,8 +101,6 @@ export function Grays({ config }) {
         run=${() => end(row)}>${t('End')}<//>`, 'actions'],
   ];
   return html`<section class="card config-stack">
-    ${endError && html`<p class="bad">${t('The content was published for all, but the gray version was not ended.')}</p>
-      <${Failure} error=${endError} />`}
     <${Table} caption=${t('Gray versions')} rows=${config.grays.map((each) => ({ ...each, key: each.revision }))}
       columns=${columns} empty=${t('There is no gray version. To create one, edit the content and choose Publish.')} />
     ${promoted && html`<${ReplaceDialog} config=${config} version=${promoted} run=${promote}

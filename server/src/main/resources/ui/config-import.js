@@ -13,7 +13,7 @@ import { fromServer, t } from './text.js';
 /**
  * @typedef {{key: import('./config-parts.js').ConfigKey, effect?: keyof effects, problem?: string, check?: object,
  *   codedProblem?: Parameters<typeof fromServer>[1], endsRollout?: boolean, md5?: string,
- *   writeWarnings?: {warnings?: string[]}}} Imported
+ *   deleted?: boolean, writeWarnings?: {warnings?: string[]}}} Imported
  * @typedef {{configs?: Imported[], plan: string, refused?: boolean, warnings?: string[], leftOut?: string[]}} DryRun
  */
 
@@ -27,13 +27,19 @@ const effects = {
 };
 
 /** @param {Imported} config */
+function effectOf({ effect, deleted }) {
+  if (deleted) return t('was deleted, skipped');
+  return effect ? effects[effect] : t('left out');
+}
+
+/** @param {Imported} config */
 const isChange = ({ effect }) => ['EFFECT_ADDED', 'EFFECT_REPLACED'].includes(effect ?? '');
 
 /** @type {import('./table.js').Column<{config: Imported}>[]} */
 const columns = [
   [t('Name (data ID)'), ({ config }) => config.key.dataId],
   [t('Group'), ({ config }) => config.key.group],
-  [t('Effect'), ({ config }) => html`${config.effect ? effects[config.effect] : t('left out')}
+  [t('Effect'), ({ config }) => html`${effectOf(config)}
     ${config.endsRollout && html` <${Badge} kind="warn">${t('The running rollout ends.')}<//>`}`],
   [t('Problem'), ({ config }) => html`<span class="bad">${fromServer(config.problem, config.codedProblem)}</span>
     ${isChange(config) && html`<div class="config-check"><${Checked} check=${config.check} />

@@ -7,7 +7,7 @@ import { useCall } from './api.js';
 import { number } from './text.js';
 
 /** @typedef {{ namespace: string, group: string, dataId: string }} ConfigKey */
-/** @typedef {{ addresses?: string, tag?: string, label?: string, percent?: number }} GrayRule */
+/** @typedef {{ addresses?: string, tag?: string, label?: string, percent?: number, priority?: number }} GrayRule */
 /**
  * A Configuration of the API. Revision '0' stands for none.
  * @typedef {{ revision: string, key?: ConfigKey, content?: string, type?: string, encryptedDataKey?: string,

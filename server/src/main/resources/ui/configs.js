@@ -3,7 +3,7 @@
 
 // The list of configurations.
 import { html, useEffect, useState } from './preact.js';
-import { call, useCall } from './api.js';
+import { call, lookUp, useCall } from './api.js';
 import { Batch } from './config-batch.js';
 import { CopySelected } from './config-compare.js';
 import { Export, ExportSelected } from './config-export.js';
@@ -21,9 +21,17 @@ import { clock, count, number, t } from './text.js';
 /** Config.Export takes no more names than this. */
 const PAGE = 100;
 
-/** Asks for the name of a configuration and opens its page, where it can be published. */
+/**
+ * Asks for a free name and opens its page. The publish there fails if somebody has taken the name meanwhile. An inherited
+ * name is free: its page creates an override.
+ */
 function NewConfig({ onClose }) {
   const submit = async (key) => {
+    const { versions = [], grays = [] } = await lookUp('Config/History', { key });
+    const own = versions.find((each) => !each.gray);
+    if ((own && !own.removed) || grays.length > 0) {
+      throw new Error(t('The configuration {0} exists already. Choose another name, or open it from the list.', key.dataId));
+    }
     location.hash = configHref(key);
   };
   return html`<${Dialog} title=${t('New configuration')} onClose=${onClose}>
