@@ -617,13 +617,14 @@ export const chinese = {
   'The configuration has changed meanwhile. Close this dialog to see the change.':
     '配置在此期间已变更。请关闭对话框查看变更。',
   'The configuration was deleted after you began your draft.': '你开始编辑草稿后，该配置已被删除。',
+  'The configuration {0} exists already. Choose another name, or open it from the list.':
+    '配置 {0} 已存在。请换一个名称，或从列表中打开它。',
   'The configurations of this service are not all known, so the timeline includes all those of its namespace.':
     '无法确定该服务使用的全部配置，因此时间线包含其命名空间的所有配置。',
   'The connection to the server is broken. The page shows the last known data and reconnects automatically.':
     '与服务器的连接已断开。页面显示最后已知的数据，并会自动重新连接。',
   'The content that listeners get, unless a gray version or a canary rollout selects them.':
     '未被灰度版本或金丝雀发布选中的监听者所收到的内容。',
-  'The content was published for all, but the gray version was not ended.': '内容已全量发布，但灰度版本未能结束。',
   'The contents are equal.': '内容相同。',
   'The contents differ only in their line endings.': '内容仅换行符不同。',
   'The selected configurations are too large for one preview. Select fewer.': '内容总量过大，请减少所选项。',
@@ -929,6 +930,7 @@ export const chinese = {
   'up to date': '最新',
   'user': '用户',
   'waits for the end of startup grace': '等待启动宽限期结束',
+  'was deleted, skipped': '已删除，跳过',
   'was sent the list': '已发送列表',
   'when its instances are gone': '实例下线后自动结束',
   'within {0}': '历时 {0}',

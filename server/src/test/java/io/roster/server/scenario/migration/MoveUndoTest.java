@@ -163,7 +163,7 @@ class MoveUndoTest extends Sites {
 
     @ParameterizedTest
     @EnumSource(names = {"NACOS_2", "ROSTER"})
-    void aGrayVersionThatADeletionKeepsStaysOnBothSides(Api api) throws Exception {
+    void aDeletionDeletesTheGrayVersionOnBothSides(Api api) throws Exception {
         Site there = site("there");
         Site here = site("here");
         there.publish("a", "stable");
@@ -174,12 +174,9 @@ class MoveUndoTest extends Sites {
         HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(route).DELETE().build(), HttpResponse.BodyHandlers.discarding());
 
-        // A Roster source also deletes the gray version, and gets it back.
-        eventually(() ->
-                assertThat(writes(here)).filteredOn(SourceWrite::getConfirmed).hasSize(api == Api.ROSTER ? 3 : 1));
         there.awaitContent("a", "");
         here.awaitEqual();
-        assertThat(List.of(here, there)).allMatch(site -> site.history("a").getGraysCount() == 1);
+        assertThat(List.of(here, there)).allMatch(site -> site.history("a").getGraysCount() == 0);
     }
 
     @Test
