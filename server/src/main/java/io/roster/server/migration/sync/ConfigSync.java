@@ -200,7 +200,7 @@ public final class ConfigSync extends SyncItem {
         return side.getOrDefault(gray, side.get(""));
     }
 
-    /** A deletion through the Nacos API keeps the gray versions, but its copy takes them along in a Roster source. */
+    /** The copy of a deletion takes all gray versions along in a Roster source, also those that exist here. */
     private void keepGrays(SourceWriter writer, ConfigReader configs, Map<String, Version> grays) throws IOException {
         for (Map.Entry<String, Version> each : grays.entrySet()) {
             if (!Steps.isRolloutName(each.getKey()) && !configs.read(key).containsKey(each.getKey())) {
