@@ -475,6 +475,7 @@ export const chinese = {
   'Automatic rollbacks': '自动回滚',
   'Clients that may be outdated': '配置可能已过期的客户端',
   '{0} at {1}': '{0}（{1}）',
+  '{0} (guessed)': '{0}（推测）',
   'may need a restart to use the current values of {0}: {1}': '可能需要重启才能使用 {0} 的当前值：{1}',
   'still has the rolled back content of {0}; restart it': '仍持有 {0} 已回滚的内容，请重启',
   'has rejected the current version of {0}': '拒绝了 {0} 的当前版本',

@@ -7,7 +7,7 @@ import { incomplete } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReachedServices } from './config-services.js';
 import { useOperatorCall } from './config-versions.js';
-import { nameText } from './listener-name.js';
+import { appText, nameText } from './listener-name.js';
 import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
 import { configHref } from './route.js';
@@ -59,7 +59,7 @@ function versionOf({ gray }) {
 
 /** @type {import('./table.js').Column<Listener>[]} */
 export const listenerColumns = [
-  [t('Application'), (row) => row.name.app],
+  [t('Application'), (row) => appText(row.name)],
   [t('Address'), (row) => html`<span class="mono">${row.name.address}</span>`],
   [t('Received revision'), revisionOf, 'number', (row) => number(row.revision)],
   [t('Version'), versionOf],

@@ -4,6 +4,7 @@
 // The clients that do not use the version that they should have.
 import { html } from './preact.js';
 import { call } from './api.js';
+import { nameText } from './listener-name.js';
 import { Failure } from './parts.js';
 import { usePoll } from './poll.js';
 import { count, t } from './text.js';
@@ -16,9 +17,6 @@ import { count, t } from './text.js';
 
 const PAUSE_MS = 3000;
 const MAX_LINES = 10;
-
-/** @param {Client} client */
-export const processName = ({ app, address }) => (app ? t('{0} at {1}', app, address) : address);
 
 /** @param {Client} client */
 export function causeOf({ config: { dataId }, cause, restartProperties = [] }) {
@@ -52,6 +50,6 @@ export function OutdatedClients({ configKey }) {
   const rest = (list.total ?? 0) - shown.length;
   return html`<${Failure} error=${error ?? gapIn(list)} />
     ${shown.length > 0 && html`<div class="notice"><ul class="plain" aria-label=${t('Clients that may be outdated')}>
-      ${shown.map((each) => html`<li><strong>${processName(each)}</strong> ${causeOf(each)}</li>`)}
+      ${shown.map((each) => html`<li><strong>${nameText(each)}</strong> ${causeOf(each)}</li>`)}
       ${rest > 0 && html`<li>${t('Not shown: {0}', count(rest))}${list.truncated && '+'}</li>`}</ul></div>`}`;
 }

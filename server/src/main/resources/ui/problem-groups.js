@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Turns responses into the groups of the overview's list of problems.
-import { causeOf, processName } from './outdated-clients.js';
+import { nameText } from './listener-name.js';
+import { causeOf } from './outdated-clients.js';
 import { address, mayEverywhere } from './parts.js';
 import { configHref, href, namespace, serviceHref } from './route.js';
 import { userName } from './stored-text.js';
@@ -79,7 +80,7 @@ const clientRow = ({ host, user, service, reason }) => ({
 const outdatedGroup = ({ clients = [], total, truncated } = {}) => ({
   title: t('Clients that may be outdated'),
   kind: 'warn',
-  rows: clients.map((each) => ({ ...configRow(each.config, causeOf(each), 'listeners'), name: processName(each) })),
+  rows: clients.map((each) => ({ ...configRow(each.config, causeOf(each), 'listeners'), name: nameText(each) })),
   total,
   isCut: truncated,
 });

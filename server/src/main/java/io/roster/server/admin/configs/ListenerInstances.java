@@ -61,17 +61,6 @@ public record ListenerInstances(
                 silentMembers);
     }
 
-    /** The name that the listener reports, else that of its first instance, else empty. */
-    public String application(ListenerIdentity listener) {
-        List<ObservedInstance> own = byListener.get(listener);
-        return listener.app().isEmpty() && !own.isEmpty() ? own.get(0).getApplication() : listener.app();
-    }
-
-    /** The listener's {@link #instanceAddress}, or else its host. */
-    public String address(ListenerIdentity listener) {
-        return instanceAddress(listener, byListener.get(listener)).orElse(listener.address());
-    }
-
     /**
      * The IP address and port of a listener's first instance. Empty if it has none, or if instances at several
      * addresses match only its host: any of them may be a neighbor's.
@@ -86,10 +75,21 @@ public record ListenerInstances(
                 .map(first -> Text.address(first.getIp(), first.getPort()));
     }
 
+    /** The address is the listener's {@link #instanceAddress}, or else its host. */
     ListenerName message(ListenerIdentity listener) {
-        return ListenerName.newBuilder()
-                .setApp(application(listener))
-                .setAddress(address(listener))
+        List<ObservedInstance> own = byListener.get(listener);
+        ListenerName.Builder name =
+                own.isEmpty() ? ListenerName.newBuilder().setApp(listener.app()) : named(listener, own.get(0));
+        return name.setAddress(instanceAddress(listener, own).orElse(listener.address()))
                 .build();
+    }
+
+    /** The application that the listener reports, else that of an instance that it seems to own. */
+    public static ListenerName.Builder named(ListenerIdentity listener, ObservedInstance owned) {
+        return listener.app().isEmpty()
+                ? ListenerName.newBuilder()
+                        .setApp(owned.getApplication())
+                        .setGuessed(!listener.isProcess(owned.getClientProcess()))
+                : ListenerName.newBuilder().setApp(listener.app());
     }
 }

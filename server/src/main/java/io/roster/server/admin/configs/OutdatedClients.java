@@ -4,6 +4,7 @@ package io.roster.server.admin.configs;
 
 import io.roster.proto.cluster.v1.OutdatedListeners;
 import io.roster.proto.cluster.v1.OutdatedListenersRequest;
+import io.roster.proto.v1.ListenerName;
 import io.roster.proto.v1.OutdatedClient;
 import io.roster.proto.v1.OutdatedClientList;
 import io.roster.server.cluster.member.Answers;
@@ -56,10 +57,12 @@ public final class OutdatedClients {
         }
 
         OutdatedClient message(ListenerInstances names) {
+            ListenerName name = names.message(client);
             return OutdatedClient.newBuilder()
                     .setConfig(ConfigEncoder.key(key))
-                    .setApp(names.application(client))
-                    .setAddress(names.address(client))
+                    .setApp(name.getApp())
+                    .setGuessed(name.getGuessed())
+                    .setAddress(name.getAddress())
                     .setCause(cause)
                     .addAllRestartProperties(properties)
                     .build();

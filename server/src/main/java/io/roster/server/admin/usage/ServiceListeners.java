@@ -11,6 +11,7 @@ import io.roster.proto.cluster.v1.ObservedInstance;
 import io.roster.proto.v1.ConfigListener;
 import io.roster.proto.v1.ListenerName;
 import io.roster.server.admin.configs.ListenerEncoder;
+import io.roster.server.admin.configs.ListenerInstances;
 import io.roster.server.admin.rollout.InstanceFinder;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.Encoding;
@@ -223,8 +224,7 @@ public final class ServiceListeners {
         Map<String, ConfigListener> byAddress = new HashMap<>();
         listeners.forEach((identity, listener) -> {
             for (ObservedInstance instance : owned.get(identity)) {
-                ListenerName.Builder name = ListenerName.newBuilder()
-                        .setApp(identity.app().isEmpty() ? instance.getApplication() : identity.app())
+                ListenerName.Builder name = ListenerInstances.named(identity, instance)
                         .setAddress(Text.address(instance.getIp(), instance.getPort()));
                 byAddress.merge(
                         name.getAddress(), listener.toBuilder().setName(name).build(), worse);

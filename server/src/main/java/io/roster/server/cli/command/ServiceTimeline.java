@@ -92,7 +92,7 @@ record ServiceTimeline(ListServiceConfigsResponse used, GetTimelineResponse time
                     .forEach(each -> table.row(
                             name,
                             each.getName().getAddress(),
-                            each.getName().getApp(),
+                            ListenerText.application(each.getName()),
                             each.getRevision(),
                             VersionText.assigned(each.getGray()),
                             ListenerText.state(each)));

@@ -189,6 +189,23 @@ class ServiceChangesTest extends Sites {
     }
 
     @Test
+    void aNameThatComesOnlyFromTheHostIsMarkedAsGuessed() throws IOException {
+        Site site = site("one");
+        site.publish("db", "good");
+        site.publish("cache", "good");
+        site.register("orders", 80);
+        opened(new JudgingListener(site, "db", "", "127.0.0.9"));
+        opened(new JudgingListener(site, "cache", "shop", "127.0.0.9"));
+
+        assertThat(site.roster("config", "listeners", "db")).contains("orders (guessed)");
+        assertThat(site.roster("config", "listeners", "cache")).contains("shop").doesNotContain("guessed");
+        assertThat(changes(site, "orders")).contains("orders (guessed)");
+        Path content = Files.writeString(folder.resolve("content"), "restart");
+        assertThat(site.roster("config", "put", "db", content.toString(), "--wait", "--timeout=300"))
+                .contains("May need a restart: orders (guessed) at 127.0.0.9:80");
+    }
+
+    @Test
     void aProcessHasOneNameOnAllMembersAndASilentMemberIsNamed() throws IOException {
         List<Site> members = cluster(List.of(Ports.free(), Ports.free(), Ports.free()), Map.of());
         Site asked = members.get(0);

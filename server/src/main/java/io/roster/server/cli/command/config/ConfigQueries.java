@@ -171,7 +171,7 @@ public final class ConfigQueries {
             all.getListenersList()
                     .forEach(each -> table.row(
                             each.getName().getAddress(),
-                            each.getName().getApp(),
+                            ListenerText.application(each.getName()),
                             each.getRevision(),
                             each.getCurrent() && each.getState() != ConfigListener.State.STATE_REJECTED ? "yes" : "no",
                             VersionText.assigned(each.getGray()),

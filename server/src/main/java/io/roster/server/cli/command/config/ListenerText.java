@@ -39,16 +39,18 @@ public final class ListenerText {
                         : Text.address(listener.getAddress(), listener.getPort()));
     }
 
+    public static String application(ListenerName name) {
+        return name.getGuessed() ? name.getApp() + " (guessed)" : name.getApp();
+    }
+
     /** The name of a process: its application, if that is known, and its address. */
-    static String process(String app, String address) {
-        return app.isEmpty() ? address : app + " at " + address;
+    static String process(ListenerName name) {
+        return name.getApp().isEmpty() ? name.getAddress() : application(name) + " at " + name.getAddress();
     }
 
     /** Such as {@code orders at 10.0.0.7:8080 and 2 more}. */
     static String names(List<ListenerName> names, int total) {
-        return names.stream()
-                        .map(each -> process(each.getApp(), each.getAddress()))
-                        .collect(Collectors.joining(", "))
+        return names.stream().map(ListenerText::process).collect(Collectors.joining(", "))
                 + (total > names.size() ? " and " + (total - names.size()) + " more" : "");
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.config;
 
+import io.roster.proto.v1.ListenerName;
 import io.roster.proto.v1.OutdatedClient;
 import io.roster.proto.v1.OutdatedClientList;
 import java.util.ArrayList;
@@ -32,7 +33,11 @@ public final class OutdatedText {
     }
 
     private static String problem(OutdatedClient client) {
-        String process = ListenerText.process(client.getApp(), client.getAddress());
+        String process = ListenerText.process(ListenerName.newBuilder()
+                .setApp(client.getApp())
+                .setGuessed(client.getGuessed())
+                .setAddress(client.getAddress())
+                .build());
         String config = DeliveryText.name(client.getConfig());
         return switch (client.getCause()) {
             case CAUSE_NEEDS_RESTART ->
