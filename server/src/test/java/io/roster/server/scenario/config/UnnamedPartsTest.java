@@ -137,7 +137,7 @@ class UnnamedPartsTest extends Sites {
         Path group = Files.createDirectories(folder.resolve("files/DEFAULT_GROUP"));
         Files.writeString(group.resolve("app"), "imported");
         Files.writeString(group.resolve("new"), "imported");
-        String files = group.getParent().toString();
+        String files = folder.resolve("files").toString();
         site.publish("app", "first");
         site.delete("app");
 
