@@ -3,7 +3,7 @@
 
 // The gray releases of a configuration.
 import { html, useLayoutEffect, useState } from './preact.js';
-import { call } from './api.js';
+import { call, CallError } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
 import { useContent, useOperatorCall } from './config-versions.js';
@@ -86,7 +86,8 @@ export function Grays({ config }) {
       await call('Config/Publish', { ...request, content, type, encryptedDataKey, message, promotedGray });
     } catch (error) {
       // The conflict may be with the stable version or with the gray one.
-      const isOutdated = error.code === 'aborted' && !isInForce(version, await call('Config/History', { key: config.key }));
+      const isOutdated = error instanceof CallError && error.code === 'aborted'
+        && !isInForce(version, await call('Config/History', { key: config.key }));
       throw isOutdated ? new Error(OUTDATED) : error;
     }
   };
