@@ -20,8 +20,23 @@ final class StoredState {
 
     /** Fields that record a change, or follow from time or from other fields. All others count, also new ones. */
     private static final Set<String> DERIVED = Set.of(
-            "revision", "settingsRevision", "md5", "length", "id", "createTime", "modifyTime", "createUser", "createIp",
-            "changedAtMs", "sinceMs", "healthyMs", "author", "address", "used", "instances", "parts");
+            "revision",
+            "settingsRevision",
+            "md5",
+            "length",
+            "id",
+            "createTime",
+            "modifyTime",
+            "createUser",
+            "createIp",
+            "changedAtMs",
+            "sinceMs",
+            "healthyMs",
+            "author",
+            "address",
+            "used",
+            "instances",
+            "parts");
 
     private final TableServer server;
     private final String namespace;

@@ -13,13 +13,13 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import io.roster.it.fixture.nacos.NacosPayload;
+import io.roster.proto.nacos.BiRequestStreamGrpc;
+import io.roster.proto.nacos.Payload;
+import io.roster.proto.nacos.RequestGrpc;
 import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.ServerMessage;
-import io.roster.proto.nacos.BiRequestStreamGrpc;
-import io.roster.proto.nacos.Payload;
-import io.roster.proto.nacos.RequestGrpc;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +67,7 @@ final class Streams implements AutoCloseable {
             nacos.write(NacosPayload.setup());
             nacos.read();
         }
-        Payload.Builder request =
-                NacosPayload.of(type, TableServer.JSON.readTree(json)).toBuilder();
+        Payload.Builder request = NacosPayload.of(type, TableServer.JSON.readTree(json)).toBuilder();
         request.getMetadataBuilder().putHeaders("accessToken", token);
 
         JsonNode response =

@@ -90,7 +90,10 @@ final class Trial {
                 assertThat(below(before, path)).as("%s before", change).isNotEmpty();
                 below(expected, path).clear();
             } else if (change.startsWith("+")) {
-                assertThat(below(after, path)).as("%s afterwards", change).isNotEmpty().isNotEqualTo(below(before, path));
+                assertThat(below(after, path))
+                        .as("%s afterwards", change)
+                        .isNotEmpty()
+                        .isNotEqualTo(below(before, path));
                 assertThat(below(expected, path)).as("%s before", change).isEmpty();
                 expected.putAll(below(after, path));
             } else {
