@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +73,12 @@ final class Trial {
 
     /** No call returns a password, but a login is valid only as long as its password stays. */
     private void addLogin(Map<String, String> state, String login) throws IOException {
-        if (!login.isEmpty()
-                && server.sendAs(login, "GET /ui/session", TableServer.FORM, "").statusCode() == 200) {
+        if (login.isEmpty()) {
+            return;
+        }
+        int status = server.sendAs(login, "POST /roster.v1.Registry/ListServices", "application/json", "{}")
+                .statusCode();
+        if (status != HttpURLConnection.HTTP_UNAUTHORIZED) {
             state.put("login", "valid");
         }
     }
