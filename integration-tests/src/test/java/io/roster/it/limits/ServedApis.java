@@ -3,13 +3,13 @@
 package io.roster.it.limits;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
+import static io.roster.it.fixture.server.ServerTables.read;
+import static io.roster.it.fixture.server.ServerTables.write;
 
 import com.google.common.collect.ForwardingMap;
 import com.google.protobuf.Descriptors;
-import io.grpc.Server;
-import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.roster.it.fixture.server.ServerTables;
 import io.roster.server.RosterServer;
-import io.roster.server.protocol.nacos.NacosProtocol;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.settings.Setting;
 import io.roster.server.transport.http.HttpApi;
@@ -17,12 +17,10 @@ import io.roster.server.transport.http.Parameters;
 import io.roster.server.transport.http.RequestCall;
 import io.roster.server.transport.http.Router;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -53,35 +51,20 @@ record ServedApis(
                 .set(Setting.STARTUP_GRACE, 0)
                 .set(Setting.SHUTDOWN_GRACE, 0)
                 .start()) {
-            List<Descriptors.MethodDescriptor> methods = ((Server) read(server, "ports", "grpc", "server"))
-                    .getServices().stream()
-                            .flatMap(service -> service.getMethods().stream())
-                            .map(method -> Objects.requireNonNull(
-                                    method.getMethodDescriptor().getSchemaDescriptor()))
-                            .map(schema -> ((ProtoMethodDescriptorSupplier) schema).getMethodDescriptor())
-                            .sorted(Comparator.comparing(GrpcPort::name))
-                            .toList();
+            ServerTables tables = new ServerTables(server);
+            List<Descriptors.MethodDescriptor> methods = tables.methods().stream()
+                    .sorted(Comparator.comparing(GrpcPort::name))
+                    .toList();
             Map<String, Set<String>> routes = routes(server);
-            return new ServedApis(methods, routes, router(server).permissions(), nacosTypes(server));
+            return new ServedApis(methods, routes, tables.router().permissions(), tables.nacosTypes());
         }
-    }
-
-    private static Set<String> nacosTypes(RosterServer server) {
-        Object nacos = ((List<?>) read(server, "features", "all"))
-                .stream().filter(NacosProtocol.class::isInstance).findAny().orElseThrow();
-        Map<?, ?> handlers = (Map<?, ?>) read(nacos, "grpc", "dispatcher", "handlers", "handlers");
-        return new TreeSet<>(handlers.keySet().stream().map(String::valueOf).toList());
-    }
-
-    private static Router router(RosterServer server) {
-        return (Router) read(server, "ports", "http", "handler", "router");
     }
 
     private static Map<String, Set<String>> routes(RosterServer server) throws IOException {
         HttpPort http = new HttpPort(server.port());
         // The first request creates the router.
         http.createData();
-        Router router = router(server);
+        Router router = new ServerTables(server).router();
         Set<String> places = ConcurrentHashMap.newKeySet();
         Map<String, Set<String>> routes = new TreeMap<>();
         for (String route : router.permissions().keySet()) {
@@ -137,36 +120,5 @@ record ServedApis(
             }
         }
         return callers.toString();
-    }
-
-    /** Follows private fields and keys of maps. */
-    private static Object read(Object start, String... path) {
-        Object value = start;
-        try {
-            for (String name : path) {
-                value = Objects.requireNonNull(
-                        value instanceof Map<?, ?> map
-                                ? map.get(name)
-                                : field(value, name).get(value),
-                        name);
-            }
-        } catch (ReflectiveOperationException renamed) {
-            throw new IllegalStateException(renamed);
-        }
-        return value;
-    }
-
-    private static void write(Object owner, String name, Object value) {
-        try {
-            field(owner, name).set(owner, value);
-        } catch (ReflectiveOperationException renamed) {
-            throw new IllegalStateException(renamed);
-        }
-    }
-
-    private static Field field(Object owner, String name) throws NoSuchFieldException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
     }
 }

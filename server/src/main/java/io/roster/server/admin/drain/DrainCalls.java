@@ -322,7 +322,7 @@ public final class DrainCalls {
 
     private CompletableFuture<?> start(
             Caller caller, Selection selection, List<Forecast> all, @Nullable Long revision) {
-        Drain drain = selection.drain();
+        Drain drain = withPresentHold(selection.drain());
         Map<ServiceName, Set<InstanceKey>> instances = new HashMap<>();
         all.forEach(one -> instances.put(
                 one.service(),
@@ -337,6 +337,16 @@ public final class DrainCalls {
         CompletableFuture<?> held = execute(
                 caller, "Drain", selection, new DrainCommand(DrainCommand.Action.START, drain, Map.of(), revision));
         return instances.isEmpty() ? held : held.thenCompose(done -> pin(drain, instances));
+    }
+
+    /** A request that repeats a held drain without {@code hold} still means that drain, so a new reason goes to it. */
+    private Drain withPresentHold(Drain requested) {
+        return drains.held().stream()
+                .filter(held -> held.selector().equals(requested.selector())
+                        && held.scope().equals(requested.scope()))
+                .findAny()
+                .map(held -> held.repeatedAs(requested))
+                .orElse(requested);
     }
 
     /** Keeps the present instances of a held drain drained if they get another zone or address. */
