@@ -101,9 +101,6 @@ public final class ConfigImportCommand extends ServerCommand {
         } else {
             request.setArchive(ByteString.copyFrom(file.read(ConfigRules.MAX_CONTENT_BYTES, ConfigArchive.SMALLER)));
         }
-        if (request.getExisting() == ExistingConfigs.EXISTING_CONFIGS_SKIP) {
-            DeletedImports.checkNoneIsRestored(server, request.build());
-        }
         ImportConfigsResponse result = server.configs().import_(request.build());
         report(result.toBuilder().addAllLeftOut(leftOut).build(), out);
         BatchReport effects = new BatchReport(result);
