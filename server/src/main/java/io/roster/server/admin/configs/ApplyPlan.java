@@ -214,8 +214,9 @@ final class ApplyPlan {
         } else if (isInAncestor(key)) {
             effect.addWarnings("it takes the place of the inherited configuration");
         }
-        ConfigCommand publish =
-                new ConfigCommand.Publish(key, "", null, content, attributes, expecting(current), change);
+        ConfigCommand publish = InheritedAttributes.addTo(
+                new ConfigCommand.Publish(key, "", null, content, attributes, expecting(current), change),
+                store.configs());
         changed.put(key, effect);
         if (entry != null) {
             Rollout running = entry.runningRollout();
@@ -265,7 +266,7 @@ final class ApplyPlan {
     }
 
     private ConfigAttributes.Patch checkSyntax(ConfigKey key, byte[] content, AppliedConfig.Builder effect) {
-        ConfigCheck check = checks.ofFile(key, content, ConfigAttributes.Patch.NONE, ConfigCheck.Source.FILE, true);
+        ConfigCheck check = checks.ofApplied(key, content);
         ConfigCheck.Result found = request.getForce() ? check.skip() : check.run();
         ConfigCheck.Result result = request.getWithPreviousContents() ? found : found.withoutContent();
         effect.setCheckedAs(result.checkedAs()).addAllWarnings(Sentences.texts(result.warnings()));

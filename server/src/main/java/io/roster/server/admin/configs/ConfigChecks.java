@@ -81,7 +81,13 @@ public final class ConfigChecks {
         });
     }
 
-    /** The check of a file. The caller runs it, on a thread that may work for long. */
+    /** The check of a file of an apply, which keeps the inherited type. The caller runs it, as for {@link #ofFile}. */
+    ConfigCheck ofApplied(ConfigKey key, byte[] content) {
+        return new ConfigCheck(
+                key.dataId(), content, ConfigAttributes.Patch.NONE, stable(key), ConfigCheck.Source.FILE, true);
+    }
+
+    /** The check of an imported file. The caller runs it, on a thread that may work for long. */
     public ConfigCheck ofFile(
             ConfigKey key,
             byte[] content,

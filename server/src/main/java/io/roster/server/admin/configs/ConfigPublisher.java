@@ -138,7 +138,7 @@ public final class ConfigPublisher {
     /** The same checks for a command that is not executed. */
     CompletableFuture<?> dryRun(Caller caller, ConfigCommand command) {
         NewNames.check(store.configs(), command);
-        // The files of an import or an apply inherit no attributes.
+        // An import inherits no attributes, and the plan of an apply has them already.
         boolean inherits = !(command instanceof ConfigCommand.Batch);
         return secretChecks.check(caller, inherits ? InheritedAttributes.addTo(command, store.configs()) : command);
     }

@@ -80,6 +80,24 @@ class UnnamedPartsTest extends Sites {
     }
 
     @Test
+    void anApplyKeepsTheInheritedAttributesAndChecksForTheirType() throws IOException {
+        site.inherit("test", "public");
+        publish(Site.publication("app", "a: 1").setType("yaml").setTags("x").setDescription("Orders"));
+        Path file =
+                Files.createDirectories(folder.resolve("files/DEFAULT_GROUP")).resolve("app");
+        String files = folder.resolve("files").toString();
+
+        Files.writeString(file, "a: [1");
+        assertThatThrownBy(() -> site.roster("config", "apply", files, "-n", "test"))
+                .hasMessageContaining("line 1, column 6");
+        Files.writeString(file, "a: 2");
+        site.roster("config", "apply", files, "-n", "test");
+
+        assertThat(site.content("test/app")).isEqualTo("a: 2");
+        assertThat(attributes("test/app")).containsExactly("yaml", "x", "Orders");
+    }
+
+    @Test
     void theExpectedRevisionMayBeTheInheritedOne() throws IOException {
         site.inherit("test", "public");
         long outdated = publish(Site.publication("app", "first"));
