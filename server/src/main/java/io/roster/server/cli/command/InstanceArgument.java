@@ -85,16 +85,18 @@ final class InstanceArgument {
         return key.getCluster().isEmpty() ? among(key, clustersWithInherited(server, service, key)) : key;
     }
 
-    /** Gives a key without a cluster the only one of these. The default cluster wins over all others. */
+    /** Gives a key without a cluster the only one of these. */
     static InstanceKey among(InstanceKey key, List<String> clusters) {
-        if (!key.getCluster().isEmpty() || clusters.isEmpty() || clusters.contains(DEFAULT_CLUSTER)) {
+        if (!key.getCluster().isEmpty() || clusters.isEmpty()) {
             return key;
         }
         if (clusters.size() > 1) {
             throw new CommandException(Table.address(key) + " is in the clusters " + String.join(", ", clusters)
                     + ". Choose one with --cluster.");
         }
-        return key.toBuilder().setCluster(clusters.get(0)).build();
+        return clusters.contains(DEFAULT_CLUSTER)
+                ? key
+                : key.toBuilder().setCluster(clusters.get(0)).build();
     }
 
     static boolean isAmong(InstanceKey key, List<String> clusters) {

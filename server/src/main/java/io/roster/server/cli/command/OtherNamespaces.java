@@ -97,15 +97,19 @@ record OtherNamespaces(Connection server, ScopedSelector own) {
                 .sorted()
                 .toList();
         if (others.contains(ALL)) {
-            throw ambiguous("the drain is held in all namespaces");
+            throw rejection("the drain is held in all namespaces. Add -A to end it.");
         } else if (!others.isEmpty()) {
             throw ambiguous("the command would also reach " + String.join(", ", others));
         }
     }
 
     private CommandException ambiguous(String reason) {
-        String namespace = own.getScope().getNamespace();
-        return new CommandException("Nothing was changed: ROSTER_NAMESPACE is " + namespace + ", but " + reason
-                + ". Add" + Shell.option("-n", namespace) + " for that namespace only, or -A for all namespaces.");
+        return rejection(reason + ". Add" + Shell.option("-n", own.getScope().getNamespace())
+                + " for that namespace only, or -A for all namespaces.");
+    }
+
+    private CommandException rejection(String reasonAndAdvice) {
+        return new CommandException("Nothing was changed: ROSTER_NAMESPACE is "
+                + own.getScope().getNamespace() + ", but " + reasonAndAdvice);
     }
 }

@@ -95,9 +95,7 @@ final class OverrideCommand extends ServerCommand {
                     + ServiceArgument.label(instance.service()) + "; the override applies once it registers");
         }
         warnOfDrains(override.getDrainsList());
-        String done = enables && !drains.isEmpty() && override.getDrainsCount() == 0
-                ? "The drain has ended. The application decides again whether the instance is enabled."
-                : "Overridden. To undo it: roster override " + instance.text(key, " --remove");
+        String done = outcome(key, !drains.isEmpty(), override.getDrainsCount() > 0);
         if (isJson() || Terminal.isPresent()) {
             print(override, done, out);
         } else {
@@ -106,6 +104,16 @@ final class OverrideCommand extends ServerCommand {
             out.flush();
             invocation.progress(done);
         }
+    }
+
+    /** {@code enabled=true} is not stored for a drained instance, so there is nothing to undo. */
+    private String outcome(InstanceKey key, boolean wasDrained, boolean isDrained) {
+        if (!Boolean.TRUE.equals(isEnabled) || !(wasDrained || isDrained)) {
+            return "Overridden. To undo it: roster override " + instance.text(key, " --remove");
+        }
+        return isDrained
+                ? "Not enabled, because the drain goes on. roster undrain lists the drains, and ends them."
+                : "The drain has ended. The application decides again whether the instance is enabled.";
     }
 
     /** The drains of an instance before the change. Rejects a change that would end one on a server of 0.9. */

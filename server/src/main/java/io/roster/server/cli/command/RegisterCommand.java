@@ -5,14 +5,12 @@ package io.roster.server.cli.command;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.RegisterInstanceRequest;
-import io.roster.proto.v1.RegistryGrpc;
-import io.roster.proto.v1.SearchRequest;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.Hints;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
-import io.roster.server.text.Host;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -41,11 +39,12 @@ final class RegisterCommand extends ServerCommand {
 
     @Override
     protected void run(Connection server, PrintWriter out) {
-        InstanceKey key = instance.key();
+        List<String> clusters = InstanceArgument.clusters(server, instance.service(), instance.key());
+        InstanceKey key = InstanceArgument.among(instance.key(), clusters);
         // It may replace an instance that takes calls.
         Optional<LastInstanceWarning> last =
                 weight == 0 ? Optional.of(new LastInstanceWarning(server, instance.service())) : Optional.empty();
-        String verb = NamedWrite.verb(Hints.read(server.registry(), registry -> exists(registry, key)));
+        String verb = NamedWrite.verb(Optional.of(InstanceArgument.isAmong(key, clusters)));
         String hint = Hints.ofNewService(server, invocation, instance.service().getName());
         print(
                 server.registry()
@@ -66,22 +65,5 @@ final class RegisterCommand extends ServerCommand {
             invocation.warn("service " + ServiceArgument.label(instance.service()) + " is new." + hint);
         }
         last.ifPresent(warning -> warning.check(invocation));
-    }
-
-    private boolean exists(RegistryGrpc.RegistryBlockingStub registry, InstanceKey key) {
-        SearchRequest request = SearchRequest.newBuilder()
-                .setText(Table.address(key))
-                .setPageSize(PAGE)
-                .build();
-        String service = ServiceArgument.label(instance.service());
-        String cluster = key.getCluster().isEmpty() ? "DEFAULT" : key.getCluster();
-        return registry.search(request).getServicesList().stream()
-                .filter(found ->
-                        ServiceArgument.label(found.getSummary().getService()).equals(service))
-                .flatMap(found -> found.getInstancesList().stream())
-                .map(each -> each.getKey())
-                .anyMatch(each -> each.getPort() == key.getPort()
-                        && Host.same(each.getIp(), key.getIp())
-                        && each.getCluster().equals(cluster));
     }
 }

@@ -134,7 +134,8 @@ class NamespacesTest {
         assertThat(works("drain --ip 127.0.0.9 --force -A")).contains("roster undrain --ip 127.0.0.9 -A");
         works("drain --zone later --hold -A");
         for (String drain : List.of("--ip 127.0.0.9", "--zone later")) {
-            assertThat(fails(1, "undrain --ignore-not-found " + drain)).endsWith(choice);
+            assertThat(fails(1, "undrain --ignore-not-found " + drain))
+                    .endsWith(drain.startsWith("--zone") ? "held in all namespaces. Add -A to end it." : choice);
             works("undrain -A " + drain);
         }
     }

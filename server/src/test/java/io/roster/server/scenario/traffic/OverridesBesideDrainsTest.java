@@ -117,11 +117,36 @@ class OverridesBesideDrainsTest {
     void enablingNeitherEndsNorOutlastsAHeldDrain() throws Exception {
         send("drain --hold");
 
-        assertThat(send("override --enabled true")).contains("stays drained: instance");
+        assertThat(send("override --enabled true"))
+                .contains("stays drained: instance", "Not enabled")
+                .doesNotContain("Overridden");
         assertThat(getsCalls()).isFalse();
 
         send("undrain");
         assertThat(overrides()).isEmpty();
+    }
+
+    @Test
+    void aRegistrationWithoutAClusterUpdatesTheDrainedInstance() {
+        String instance = service + " 127.0.0.9:2";
+        DrainTest.run(site, 0, "register " + instance + " --cluster east");
+        DrainTest.run(site, 0, "drain " + instance + " --hold");
+
+        assertThat(DrainTest.run(site, 0, "register " + instance + " --weight 2"))
+                .contains("Updated");
+
+        assertThat(site.ports(service)).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drain", "deregister", "register", "override --weight 2"})
+    void anAddressInTwoClustersIsAmbiguousAlsoIfOneIsTheDefault(String command) {
+        site.register(service, Site.instance(1).setCluster("east").setEphemeral(false));
+
+        assertThat(DrainTest.run(site, 1, command + ' ' + service + " 127.0.0.9:1"))
+                .contains("DEFAULT", "east", "Choose one with --cluster");
+
+        assertThat(site.list(service)).extracting(Instance::getWeight).containsExactly(1.0, 1.0);
     }
 
     @Test
