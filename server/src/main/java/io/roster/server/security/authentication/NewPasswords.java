@@ -4,6 +4,7 @@ package io.roster.server.security.authentication;
 
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -42,12 +43,14 @@ final class NewPasswords {
 
     /** Hashes the password that a user has chosen. */
     CompletableFuture<String> hashOwn(String user, String password) {
-        return isUsable(password) ? hash(USERS, ofUsers.take(user), password) : unusable("new_password");
+        return isUsable(password) ? hash(USERS, ofUsers.take(user), password) : unusable("new_password", password);
     }
 
     /** Hashes a password that an operator gives to a user. */
     CompletableFuture<String> hashAssigned(String password) {
-        return isUsable(password) ? hash(OPERATORS, ofOperators.take(OPERATORS), password) : unusable("password");
+        return isUsable(password)
+                ? hash(OPERATORS, ofOperators.take(OPERATORS), password)
+                : unusable("password", password);
     }
 
     private static boolean isUsable(String password) {
@@ -60,8 +63,10 @@ final class NewPasswords {
                 : CompletableFuture.failedFuture(PasswordChecks.tooMany("too many password changes", waitMs));
     }
 
-    private static CompletableFuture<String> unusable(String field) {
+    private static CompletableFuture<String> unusable(String field, String password) {
         return CompletableFuture.failedFuture(RegistryException.invalid(
-                field, "unusable", ErrorText.RANGE.of(1, ErrorText.BYTES.of(Passwords.MAX_BYTES))));
+                field,
+                ErrorText.BYTES.of(password.getBytes(StandardCharsets.UTF_8).length),
+                ErrorText.RANGE.of(1, ErrorText.BYTES.of(Passwords.MAX_BYTES))));
     }
 }

@@ -52,6 +52,7 @@ class NacosSelectorsTest extends Sites {
         assertThat(send(site, "GET", "v1/ns/service/list", LABEL))
                 .startsWith("400")
                 .contains(REJECTED);
+        assertThat(send(site, "GET", "v3/admin/ns/service/list", LABEL)).startsWith("400");
         assertThat(send(site, "GET", "v1/ns/service/list", "{'type':'none'}")).startsWith("200");
     }
 

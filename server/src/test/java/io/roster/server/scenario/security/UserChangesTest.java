@@ -55,6 +55,20 @@ class UserChangesTest extends Sites {
     }
 
     @Test
+    void anEmptyUserNameDeletesNoRole() throws IOException {
+        Site site = siteWithAnn();
+        set(site, readers(PROD));
+
+        assertThat(PEER.http(
+                        site.port(),
+                        "DELETE /nacos/v1/auth/roles?role=readers&username=&accessToken=" + operator.secret()))
+                .startsWith("HTTP/1.1 400")
+                .contains("or delete it for all");
+
+        assertThat(readRole(site).getGrantsList()).containsExactly(PROD);
+    }
+
+    @Test
     void aNewPasswordKeepsThePermissionsInEachApi() throws IOException {
         Site site = siteWithAnn();
 

@@ -164,6 +164,7 @@ final class CatalogCalls {
 
     /** The same for version 3. */
     void servicesPaged(Exchange exchange) {
+        NacosSelectors.checkOfList(reader.selector(exchange.parameters()));
         Page page = Page.of(exchange.parameters(), 100);
         boolean withInstances = exchange.parameters().flag("withInstances", false);
         Function<ServiceSnapshot, Object> format = withInstances ? this::full : Row::of;

@@ -201,6 +201,12 @@ final class UserCalls {
     /** Takes a role from one user, or removes it. */
     void removeRole(Exchange exchange) {
         String role = exchange.parameters().required(ROLE);
+        if (exchange.parameters().isBlank(USERNAME)) {
+            throw RegistryException.invalidText(
+                    USERNAME,
+                    "username is empty, so the request could take the role from one user, or delete it for all."
+                            + " Name the user, or leave the parameter out");
+        }
         String user = exchange.parameters().find(USERNAME);
         if (user == null) {
             remove(exchange, role, "delete role of user  ok!", editor -> editor.deleteRole(role));
