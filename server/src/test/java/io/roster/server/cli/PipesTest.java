@@ -183,7 +183,7 @@ class PipesTest {
 
         String after = works("secret reseal - <sealed.yaml").out();
 
-        assertThat(after).startsWith("a: roster-sealed").hasSameSizeAs(before).isNotEqualTo(before);
+        assertThat(after).matches("a: roster-sealed\\S+\n").isNotEqualTo(before);
         assertThat(works("secret reseal - <other.yaml").out()).isEqualTo("a: 2\n");
         assertThat(commands.run("secret reseal - sealed.yaml").err()).contains("the only file");
     }
