@@ -119,7 +119,7 @@ final class GroupCalls implements LogPeers.Handler {
                         .setStatus(election.addTo(group.status(machine.digests()).toBuilder())
                                 .setCommonVersion(copies.commonVersion())
                                 .setDiskCapacity(machine.diskCapacity().usable())
-                                .setDiskSize(machine.diskCapacity().size())
+                                .setRecentDiskCapacity(machine.diskCapacity().size())
                                 .setCannotLead(!withdrawal.reason().isEmpty())
                                 .setAppending(writing.availablePermits() == 0)
                                 .addAllSilent(

@@ -95,7 +95,7 @@ final class OtherCopies {
                                 member,
                                 new DiskCapacity(
                                         answer.getStatus().getDiskCapacity(),
-                                        answer.getStatus().getDiskSize()));
+                                        answer.getStatus().getRecentDiskCapacity()));
                     }
                     noteCommonVersion();
                 } else {
