@@ -112,7 +112,12 @@ class MoveAccountsTest extends Sites {
         assertThat(texts(here.status().getNotesList())).containsExactlyInAnyOrderElementsOf(lasting);
         assertThat(roles(here, "app")).containsExactly("ci");
 
-        operate(here, "user", "set", "ann", "--role=team", "--grant=read:prod");
+        here.operator()
+                .setUser(SetUserRequest.newBuilder()
+                        .setName("ann")
+                        .addRoles("team")
+                        .addGrants(grant(Role.ROLE_READ, "prod"))
+                        .build());
         list(there, "users", user("app"), user("ann"), user("later"));
         eventually(() -> assertThat(userNames(here)).contains("later"));
         here.awaitEqual();
