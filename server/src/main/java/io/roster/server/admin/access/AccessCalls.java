@@ -134,7 +134,7 @@ public final class AccessCalls {
             String name, List<Grant> grants, List<String> roles, boolean clears) {
         Permissions named = new Permissions(grants(name, grants), roles);
         if (clears && !named.isEmpty()) {
-            throw RegistryException.invalid("clear_permissions", true, "false together with grants or roles");
+            throw RegistryException.invalid("clear_permissions", true, "false if the request has grants or roles");
         }
         return clears || !named.isEmpty() ? named : null;
     }

@@ -56,7 +56,7 @@ public final class NamespaceCalls {
 
     private NamespaceChange change(SetNamespaceRequest request) {
         if (request.getCreateOnly() && request.hasExpected()) {
-            throw RegistryException.invalid("create_only", true, "false together with expected");
+            throw RegistryException.invalid("create_only", true, "false if the request has the field expected");
         }
         var named = request.getNamespace();
         Namespace values = NativeDecoder.within("namespace", () -> decoder.namespace(named));

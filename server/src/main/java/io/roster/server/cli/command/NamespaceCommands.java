@@ -53,7 +53,8 @@ final class NamespaceCommands {
         @Option(
                 names = "--name",
                 paramLabel = "TEXT",
-                description = "The display name. A new namespace has its ID, and an empty string restores that.")
+                description =
+                        "The display name. An empty string resets it to the ID, which is also the name of a new namespace.")
         private @Nullable String name;
 
         @Option(

@@ -6,7 +6,7 @@ import io.roster.proto.v1.GetServerRequest;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 
-/** Keeps a partial change of a user or namespace from a server of 0.9, which empties all omitted fields. Stateless. */
+/** Rejects a partial change of a user or namespace if the server runs 0.9, which empties omitted fields. Stateless. */
 final class PartialChanges {
 
     private PartialChanges() {}

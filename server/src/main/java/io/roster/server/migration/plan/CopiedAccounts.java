@@ -6,7 +6,7 @@ import io.roster.proto.cluster.v1.AccountCopies;
 import java.util.Map;
 
 /**
- * Tells the users and roles that a migration has copied from Roster's own. The source cannot tell once it has deleted
+ * Records which users and roles a migration has copied. The source keeps no record once it has deleted
  * one, so each member keeps and saves the newest state. It is not in the plan, where a change in the background could
  * replace one of an operator on another server. Thread: any.
  */

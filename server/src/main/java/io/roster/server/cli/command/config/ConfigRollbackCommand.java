@@ -99,7 +99,7 @@ public final class ConfigRollbackCommand extends SingleConfigCommand {
                                 versions.withContent(server, current).getContent()));
         if (mayBeReseal) {
             throw new CommandException("nothing was rolled back, because revision " + previous.getRevision()
-                    + " differs only in sealed values, and a server of 0.9 cannot tell a new secret from a reseal."
+                    + " differs only in sealed values, and a server of 0.9 does not record whether that was a reseal."
                     + " Name a revision from roster config history");
         }
         return previous.getRevision();

@@ -29,7 +29,7 @@ public final class HeldChangesCommand extends ServerCommand {
             names = "--keep",
             paramLabel = "ID",
             description =
-                    "Copy the value back to the registry that lost it. A user only stays in Roster. Takes a listed ID, or all.")
+                    "Copy the value back to the registry that lost it. A user stays in Roster, and is not copied. Takes a listed ID, or all.")
     private @Nullable String keep;
 
     @Option(
