@@ -92,7 +92,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         DurableStore durable = base.durable();
         MemberList members = MemberWatcher.first(source);
         TlsFiles tlsFiles = config.cluster().tls();
-        this.tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, Setting.CLUSTER_CA.key(), base.files());
+        this.tls = tlsFiles == null ? null : ServerTls.open(tlsFiles, ServerTls.Peers.MEMBERS, base.files());
 
         this.own = config.cluster().of(members.self());
         KnownMembers known = new KnownMembers(

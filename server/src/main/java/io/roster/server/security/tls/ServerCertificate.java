@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +23,14 @@ import org.slf4j.LoggerFactory;
 record ServerCertificate(Path file, List<X509Certificate> chain, PrivateKey key) {
 
     private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
+
+    /** The JDK's default for {@code jdk.certpath.disabledAlgorithms}. */
+    private static final int MIN_RSA_BITS = 1_024;
+
+    /** The extended key usages of RFC 5280, 4.2.1.12. */
+    private static final List<String> SERVER_AND_CLIENT_AUTH = List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
+
+    private static final String ANY_USAGE = "2.5.29.37.0";
 
     /**
      * Reads a certificate chain and its key.
@@ -45,6 +56,36 @@ record ServerCertificate(Path file, List<X509Certificate> chain, PrivateKey key)
             log.error("{}; clients will reject it", read.problem());
         }
         return read;
+    }
+
+    /**
+     * Checks what members demand of each other, which is more than most clients demand of a server.
+     *
+     * @throws UnusableFileException if every TLS handshake between members would fail
+     */
+    void requireUsableBetweenMembers(PemFile certificateFile, PemFile keyFile) throws UnusableFileException {
+        String expected = "RSA with at least 1024 bits, or ECDSA with the curve P-256 or P-384";
+        if (key instanceof ECKey ec) {
+            int bits = ec.getParams().getCurve().getField().getFieldSize();
+            // BoringSSL, as Netty uses it, verifies signatures only with these two curves.
+            if (bits != 256 && bits != 384) {
+                throw keyFile.unusable("has a curve of " + bits + " bits, which the other members reject", expected);
+            }
+        }
+        if (key instanceof RSAKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
+            throw keyFile.unusable(
+                    "has a key of " + rsa.getModulus().bitLength() + " bits, which the other members reject", expected);
+        }
+        List<String> usages;
+        try {
+            usages = chain.get(0).getExtendedKeyUsage();
+        } catch (CertificateParsingException invalid) {
+            throw certificateFile.unusable("has an invalid extended key usage", "serverAuth and clientAuth");
+        }
+        if (usages != null && !usages.contains(ANY_USAGE) && !usages.containsAll(SERVER_AND_CLIENT_AUTH)) {
+            throw certificateFile.unusable(
+                    "has an extended key usage that the other members reject", "both serverAuth and clientAuth");
+        }
     }
 
     /** Why the certificate is not valid now; empty if it is. */

@@ -45,16 +45,29 @@ public final class ServerTls {
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
 
     private final @Nullable ReloadingTrustManager trust;
-    private final String authoritySetting;
+    private final Peers peers;
     private volatile ServerCertificate current;
     private volatile List<CertificateLifetime> lifetimes;
 
-    private ServerTls(TlsFiles files, String authoritySetting) throws UnusableFileException {
+    /** Who is at the other end of the connections. */
+    public enum Peers {
+        CLIENTS("tls-client-ca"),
+        MEMBERS("cluster-ca");
+
+        /** The setting that names the file of authorities, for errors. */
+        private final String authoritySetting;
+
+        Peers(String authoritySetting) {
+            this.authoritySetting = authoritySetting;
+        }
+    }
+
+    private ServerTls(TlsFiles files, Peers peers) throws UnusableFileException {
         this.files = files;
-        this.authoritySetting = authoritySetting;
+        this.peers = peers;
         this.certificate = new PemFile("tls-cert", files.certificate());
         this.key = new PemFile("tls-key", files.key());
-        ServerCertificate first = ServerCertificate.read(certificate, key);
+        ServerCertificate first = readCertificate();
         keys.updateIdentityCredentials(first.chain().toArray(new X509Certificate[0]), first.key());
         this.current = first;
         Path authority = files.clientAuthority();
@@ -63,7 +76,15 @@ public final class ServerTls {
     }
 
     private PemFile authorities(Path file) {
-        return new PemFile(authoritySetting, file);
+        return new PemFile(peers.authoritySetting, file);
+    }
+
+    private ServerCertificate readCertificate() throws UnusableFileException {
+        ServerCertificate read = ServerCertificate.read(certificate, key);
+        if (peers == Peers.MEMBERS) {
+            read.requireUsableBetweenMembers(certificate, key);
+        }
+        return read;
     }
 
     /**
@@ -72,25 +93,24 @@ public final class ServerTls {
      * @throws IOException if they are invalid or unreadable
      */
     public static ServerTls open(TlsFiles files, FileWatcher watch) throws IOException {
-        return open(files, "tls-client-ca", watch);
+        return open(files, Peers.CLIENTS, watch);
     }
 
     /**
      * Reads the files, and reloads them when they change.
      *
-     * @param authoritySetting the setting that names the file of authorities, for errors
-     * @throws IOException if they are invalid or unreadable
+     * @throws IOException if they are invalid or unreadable, or if these peers would reject them
      */
-    public static ServerTls open(TlsFiles files, String authoritySetting, FileWatcher watch) throws IOException {
+    public static ServerTls open(TlsFiles files, Peers peers, FileWatcher watch) throws IOException {
         FileWatcher.FileStates before = FileWatcher.FileStates.of(files.all());
-        ServerTls tls = new ServerTls(files, authoritySetting);
+        ServerTls tls = new ServerTls(files, peers);
         watch.watch(before, tls::read);
         return tls;
     }
 
     /** Replaces either everything or nothing: a new key with an old certificate would break every TLS handshake. */
     private synchronized void read() throws UnusableFileException {
-        ServerCertificate next = ServerCertificate.read(certificate, key);
+        ServerCertificate next = readCertificate();
         Path authority = files.clientAuthority();
         if (trust != null && authority != null) {
             trust.replace(ReloadingTrustManager.manager(authorities(authority)));
