@@ -56,8 +56,8 @@ public final class DataDirectory implements AutoCloseable {
         /** By a server that stores neither durable data nor its registry. Several of them may share a directory. */
         SERVE_FROM_MEMORY,
         SERVE,
-        /** By a server in the default directory, which also starts if it cannot write there. */
-        SERVE_IF_WRITABLE,
+        /** By a server in the default directory, which also starts if the disk has no room for it. */
+        SERVE_BY_DEFAULT,
         /** Only reads the durable data, perhaps beside a server. */
         BACK_UP,
         RESTORE,
@@ -99,12 +99,26 @@ public final class DataDirectory implements AutoCloseable {
         }
         try {
             lock = use == Use.BACK_UP ? null : DirectoryLock.take(path, LOCK);
-        } catch (IOException unwritable) {
-            if (use != Use.SERVE_IF_WRITABLE) {
+        } catch (FileSystemException unwritable) {
+            if (use != Use.SERVE_BY_DEFAULT || !lacksOnlyRoom(unwritable)) {
                 throw unwritable;
             }
             problem = PrivateFiles.problem(unwritable);
         }
+    }
+
+    /**
+     * Whether a file could not be created although this user may create it. The JDK has no exception of its own for a
+     * full disk, and the free bytes show neither inodes nor quotas.
+     */
+    private boolean lacksOnlyRoom(FileSystemException failure) {
+        Path existing = path;
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        return failure.getClass() == FileSystemException.class
+                && Files.isDirectory(existing)
+                && Files.isWritable(existing);
     }
 
     /** Later checks only ask whether a file exists, and would take an unreadable one for a lost one. */
@@ -157,7 +171,7 @@ public final class DataDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Why the default directory could not be locked, or empty. */
+    /** Why the disk had no room for the default directory or its lock, or empty. */
     String problem() {
         return problem;
     }

@@ -140,7 +140,7 @@ record ServerBase(
         if (!config.isDurable() && !config.isWarmStart()) {
             return DataDirectory.Use.SERVE_FROM_MEMORY;
         }
-        return config.hasDataDirectory() ? DataDirectory.Use.SERVE : DataDirectory.Use.SERVE_IF_WRITABLE;
+        return config.hasDataDirectory() ? DataDirectory.Use.SERVE : DataDirectory.Use.SERVE_BY_DEFAULT;
     }
 
     private static DurableStore newStore(

@@ -312,7 +312,7 @@ public final class ServerConfig {
         return ClusterSetup.isLoopback(bind());
     }
 
-    /** Whether the data directory was chosen by the operator: then the server does not start without it. */
+    /** Whether the data directory was chosen by the operator. */
     public boolean hasDataDirectory() {
         return !values.text(Setting.DATA_DIR).isEmpty();
     }

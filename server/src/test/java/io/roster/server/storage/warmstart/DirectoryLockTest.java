@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.DataDirectory;
 import io.roster.server.RosterServer;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +41,22 @@ class DirectoryLockTest {
             assertThat(first.port()).isPositive();
         }
         assertThatCode(() -> start().close()).doesNotThrowAnyException();
+    }
+
+    @Test
+    void theDefaultDirectoryIsNotSharedEither() throws IOException {
+        try (DataDirectory first = DataDirectory.open(folder, DataDirectory.Use.SERVE_BY_DEFAULT)) {
+            assertThatThrownBy(() -> DataDirectory.open(first.path(), DataDirectory.Use.SERVE_BY_DEFAULT))
+                    .hasMessageContaining("is in use by another server");
+        }
+    }
+
+    @Test
+    void aDefaultDirectoryThatCannotBeCreatedIsAnError() throws IOException {
+        Path belowAFile = Files.createFile(folder.resolve("roster-data")).resolve("member-7848");
+
+        assertThatThrownBy(() -> DataDirectory.open(belowAFile, DataDirectory.Use.SERVE_BY_DEFAULT))
+                .hasMessageContainingAll("data-dir: ", "roster-data");
     }
 
     @Test
