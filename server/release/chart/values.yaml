@@ -42,7 +42,8 @@ signOnSecret: ""
 # More server settings, named like the options of roster server without the leading dashes.
 # They override the options that the chart sets. If you change a port, applications still use the Service's ports 8848
 # and 9848. dns-port: 8053 turns DNS on, and creates the Service NAME-dns for UDP and TCP. That Service is always
-# internal, because DNS has no authentication.
+# internal, because DNS has no authentication. Unless insecure is true, also name the namespaces that DNS shows, as in
+# dns-namespaces: [public], or "*" for all.
 settings: {}
 # Kubernetes fields for the server's container and pod. Example: env: [{name: JAVA_OPTS, value: -Xmx512m}].
 env: []

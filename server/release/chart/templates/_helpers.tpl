@@ -128,6 +128,24 @@ because released charts ignored the overrides.
 {{- end }}
 {{- end }}
 
+{{/* Fails if a server with users would exit because DNS is on and no setting names its namespaces. */}}
+{{- define "roster.checkDns" }}
+{{- $given := dict }}
+{{- range .Values.env }}
+{{- if and (hasPrefix "ROSTER_" .name) (or .value .valueFrom) }}
+{{- $_ := set $given (trimPrefix "ROSTER_" .name | lower | replace "_" "-") true }}
+{{- end }}
+{{- end }}
+{{- range $key, $value := .Values.settings }}
+{{- if not (kindIs "invalid" $value) }}
+{{- $_ := set $given $key (ne (include "roster.text" $value) "") }}
+{{- end }}
+{{- end }}
+{{- if and (get $given "dns-port") (not (get $given "dns-namespaces")) (not (get $given "dns-hidden-namespaces")) }}
+{{- fail "settings.dns-namespaces: empty (expected: the namespaces that DNS shows without a login, or * for all)" }}
+{{- end }}
+{{- end }}
+
 {{/* The value serviceAccount as JSON, with the default for its name. A string is the name. */}}
 {{- define "roster.serviceAccount" }}
 {{- $account := .Values.serviceAccount | default dict | deepCopy }}

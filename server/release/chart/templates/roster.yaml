@@ -14,6 +14,9 @@
 {{- fail (printf "%s: %s (expected: none with insecure=true, because it needs users)" . (get $.Values .)) }}
 {{- end }}
 {{- end }}
+{{- if not .Values.insecure }}
+{{- include "roster.checkDns" . }}
+{{- end }}
 {{- $secrets := dict }}
 {{- if not .Values.insecure }}
 {{- $secrets = dict

@@ -336,6 +336,8 @@ class ChartIT {
         fullnameOverride=eu               | need offlineNameOverrides=true      | eu-members
         fullnameOverride=eu --is-upgrade  | serviceName: roster-members         | eu-members
         nameOverride=roster               | serviceName: roster-members         | roster-roster
+        settings.dns-port=53,settings.dns-namespaces=public | --dns-namespaces=public | --insecure
+        settings.dns-port=53,insecure=true | --dns-port=53                      | --dns-namespaces
         runtimeClassName=sandbox          | runtimeClassName: "sandbox"         | WARNING
         affinity.podAntiAffinity.a=b      | podAntiAffinity: {"a":"b"}          | kubernetes.io/hostname
         """)
@@ -354,6 +356,9 @@ class ChartIT {
         service.type=Public                 | /service/type
         ingress.enable=true                 | properties 'enable' not allowed
         settings.dns-port=70000             | /settings/dns-port
+        settings.dns-port=8053              | settings.dns-namespaces: empty
+        settings.dns-port=8053,settings.dns-namespaces= | settings.dns-namespaces: empty
+        env[0].name=ROSTER_DNS_PORT,env[0].value=8053 | settings.dns-namespaces: empty
         ingress.enabled=true                | ingress.host: empty
         serviceMonitor.enabled=true         | serviceMonitor.tokenSecret: empty
         insecure=true,secretKeysSecret=keys | secretKeysSecret: keys (expected: none with insecure=true

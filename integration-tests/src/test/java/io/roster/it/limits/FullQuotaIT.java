@@ -170,7 +170,11 @@ class FullQuotaIT {
 
     private static SmallServer start(int dnsPort) throws Exception {
         return new SmallServer(
-                users, "-Xms256m -XX:TieredStopAtLevel=1", "--dns-port=" + dnsPort, "--dns-metadata=true");
+                users,
+                "-Xms256m -XX:TieredStopAtLevel=1",
+                "--dns-port=" + dnsPort,
+                "--dns-namespaces=*",
+                "--dns-metadata=true");
     }
 
     /** What the requests name, stored by another user. */

@@ -431,6 +431,12 @@ public enum Setting {
             "127.0.0.0/8,::1,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,169.254.0.0/16,fc00::/7,fe80::/10",
             ValueType.text("NETWORKS", "comma-separated networks such as 10.0.0.0/8,192.168.1.7"),
             "Networks that may send DNS queries; queries from elsewhere are rejected. DNS has no authentication."),
+    DNS_NAMESPACES(
+            Group.DNS,
+            "",
+            ValueType.text("NAMESPACES", "comma-separated namespaces, or * for all"),
+            "Namespaces whose services DNS shows, without a login. Empty: all. With --users, DNS needs this setting"
+                    + " or dns-hidden-namespaces."),
     DNS_HIDDEN_NAMESPACES(
             Group.DNS,
             "",

@@ -62,7 +62,7 @@ public final class DnsServer implements DnsHandler {
      */
     public DnsServer(
             Registry registry, AccessControl access, DnsSettings settings, InetAddress self, LongAdder queries) {
-        this.services = new ServiceIndex(settings.hiddenNamespaces(), access);
+        this.services = new ServiceIndex(settings.shownNamespaces(), access);
         this.registry = registry;
         this.settings = settings;
         this.zones = new DnsZones(settings.zone(), services, self);
@@ -81,7 +81,7 @@ public final class DnsServer implements DnsHandler {
     /** Says by which DNS name a service is found. */
     public Sentence describe(ServiceName service) {
         String name = zones.nameOf(service);
-        if (settings.hiddenNamespaces().contains(service.namespace())) {
+        if (!settings.shownNamespaces().test(service.namespace())) {
             return ListingText.HIDDEN_FROM_DNS.of();
         } else if (name == null) {
             return ListingText.TOO_LONG_FOR_DNS.of();
@@ -184,8 +184,7 @@ public final class DnsServer implements DnsHandler {
 
     private RecordSet ofList(ServiceSnapshot list, int type) {
         ServiceSnapshot origin = list.origin();
-        if (origin != null
-                && settings.hiddenNamespaces().contains(origin.service().namespace())) {
+        if (origin != null && !settings.shownNamespaces().test(origin.service().namespace())) {
             return RecordSet.EMPTY;
         }
         return list.derived(VIEW)

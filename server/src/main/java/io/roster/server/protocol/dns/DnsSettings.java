@@ -4,7 +4,7 @@ package io.roster.server.protocol.dns;
 
 import io.roster.server.core.model.IpNetwork;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * How the server answers DNS queries. Immutable.
@@ -12,7 +12,7 @@ import java.util.Set;
  * @param zone the domain of all services, without a dot at its end
  * @param ttlSeconds how long resolvers may use an answer
  * @param clients the networks whose queries are answered
- * @param hiddenNamespaces DNS does not show their services
+ * @param shownNamespaces whether DNS shows the services of a namespace
  * @param hasMetadata whether TXT records show the metadata of instances
  * @param answersPerSecond how many datagrams one network gets; 0: any number
  * @param maxUdpBytes the longest answer in a datagram, even if the client accepts more
@@ -21,7 +21,7 @@ public record DnsSettings(
         String zone,
         int ttlSeconds,
         List<IpNetwork> clients,
-        Set<String> hiddenNamespaces,
+        Predicate<String> shownNamespaces,
         boolean hasMetadata,
         int answersPerSecond,
         int maxUdpBytes) {}

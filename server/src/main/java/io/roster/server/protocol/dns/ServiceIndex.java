@@ -13,9 +13,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,16 +46,16 @@ final class ServiceIndex implements ServiceNamesListener {
     private final NavigableSet<Entry> entries =
             new ConcurrentSkipListSet<>(Comparator.comparing(Entry::key).thenComparing(Entry::service));
 
-    private final Set<String> hiddenNamespaces;
+    private final Predicate<String> shownNamespaces;
     private final AccessControl access;
     private volatile Supplier<Lineage> lineage = () -> Lineage.NONE;
 
     /**
-     * @param hiddenNamespaces their services are not found
+     * @param shownNamespaces only their services are found
      */
-    ServiceIndex(Set<String> hiddenNamespaces, AccessControl access) {
+    ServiceIndex(Predicate<String> shownNamespaces, AccessControl access) {
         this.access = access;
-        this.hiddenNamespaces = hiddenNamespaces;
+        this.shownNamespaces = shownNamespaces;
     }
 
     /** Adds the services of a registry, and from now on all later ones. */
@@ -92,7 +92,7 @@ final class ServiceIndex implements ServiceNamesListener {
 
     @Override
     public void onListed(ServiceName service) {
-        if (!hiddenNamespaces.contains(service.namespace())) {
+        if (shownNamespaces.test(service.namespace())) {
             entries.add(entry(service));
         }
     }
@@ -130,7 +130,7 @@ final class ServiceIndex implements ServiceNamesListener {
         withKey(key(namespace, group, name)).forEach(own -> all.add(new Match(own, own.namespace())));
         Lineage present = lineage.get();
         for (String child : present.spellings(namespace)) {
-            if (!hiddenNamespaces.contains(child)) {
+            if (shownNamespaces.test(child)) {
                 present.withAncestors(child).stream()
                         .skip(1)
                         .forEach(ancestor -> all.addAll(inherited(new ServiceName(child, group, name), ancestor)));
@@ -174,7 +174,7 @@ final class ServiceIndex implements ServiceNamesListener {
     private @Nullable ServiceName nearest(String namespace, Function<String, @Nullable ServiceName> lookup) {
         Lineage present = lineage.get();
         String id = present.spellings(namespace).stream().findFirst().orElse(namespace);
-        return hiddenNamespaces.contains(id) ? lookup.apply(namespace) : present.nearest(id, lookup);
+        return shownNamespaces.test(id) ? present.nearest(id, lookup) : lookup.apply(namespace);
     }
 
     /**

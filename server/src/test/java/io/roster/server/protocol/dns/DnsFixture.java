@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -59,7 +58,7 @@ final class DnsFixture {
                         "roster",
                         5,
                         List.of(Objects.requireNonNull(IpNetwork.parse("127.0.0.0/8"))),
-                        Set.of("secret"),
+                        namespace -> !namespace.equals("secret"),
                         hasMetadata,
                         answersPerSecond,
                         maxUdpBytes),

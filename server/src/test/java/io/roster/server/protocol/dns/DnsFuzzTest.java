@@ -14,7 +14,6 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.DClass;
@@ -52,7 +51,7 @@ class DnsFuzzTest {
                     "roster",
                     5,
                     List.of(Objects.requireNonNull(IpNetwork.parse("127.0.0.1"))),
-                    Set.of(),
+                    namespace -> true,
                     true,
                     0,
                     1_232),
@@ -86,7 +85,7 @@ class DnsFuzzTest {
             String name = values.text(CHARACTERS, 1, 30);
             String group = values.text(CHARACTERS, 1, 30);
             ServiceName service = new ServiceName("Shop", group, name);
-            ServiceIndex index = new ServiceIndex(Set.of(), AccessControl.off());
+            ServiceIndex index = new ServiceIndex(namespace -> true, AccessControl.off());
             index.onListed(service);
             DnsZones zones = new DnsZones("roster", index, CLIENT);
             String text = zones.nameOf(service);

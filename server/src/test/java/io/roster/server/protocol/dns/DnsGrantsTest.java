@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +97,7 @@ class DnsGrantsTest {
                             values.pick(List.of("public", "public", "Public")),
                             values.pick(List.of("public", "_tcp")),
                             values.pick(starts) + values.pick(ends))));
-            ServiceIndex index = new ServiceIndex(Set.of(), access.control());
+            ServiceIndex index = new ServiceIndex(namespace -> true, access.control());
             services.forEach(index::onListed);
             DnsZones zones = new DnsZones("roster", index, DnsFixture.CLIENT);
             for (ServiceName meant : services) {
