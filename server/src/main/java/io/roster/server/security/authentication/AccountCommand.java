@@ -27,8 +27,14 @@ public sealed interface AccountCommand {
     /** Removes a role, also from its users; NOT_FOUND if there is none. */
     record RemoveRole(String name) implements AccountCommand {}
 
-    /** Makes all logins until now invalid. The user or provider may be in the users file, so it is not looked up. */
+    /**
+     * Makes all logins until now invalid. The user or provider may be in the users file, so it is not looked up. Release
+     * 0.9 can apply this command, so it keeps that release's limit: RESOURCE_EXHAUSTED for a new name after 20,000.
+     */
     record RevokeLogins(Revocation revocation) implements AccountCommand {}
+
+    /** The same for any number of names. */
+    record RevokeLoginsBeyondLimit(Revocation revocation) implements AccountCommand {}
 
     /**
      * Revokes a token of the users file. It also removes a durable token of that name, which the file has hidden and

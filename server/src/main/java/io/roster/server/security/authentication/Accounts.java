@@ -115,6 +115,14 @@ public final class Accounts {
             checkRoom(present == null, roles.size(), MAX_ROLES, "roles");
             return with(role.withRevision(revision));
         } else if (command instanceof AccountCommand.RevokeLogins revoke) {
+            if (revocations.isBeyondLimit(revoke.revocation())) {
+                throw RegistryException.exhausted(
+                        "users with revoked logins",
+                        Revocations.LIMIT,
+                        "repeat the command at a member of release 0.10");
+            }
+            return after(new AccountCommand.RevokeLoginsBeyondLimit(revoke.revocation()), revision);
+        } else if (command instanceof AccountCommand.RevokeLoginsBeyondLimit revoke) {
             return new Accounts(accounts, roles, revocations.after(revoke.revocation()), logouts, revokedTokens);
         } else if (command instanceof AccountCommand.LogOut end) {
             return new Accounts(accounts, roles, revocations, logouts.after(end.logout()), revokedTokens);
@@ -124,7 +132,7 @@ public final class Accounts {
             if (hidden != null && hidden.kind() == PrincipalView.Kind.TOKEN) {
                 next.remove(revoke.name());
             }
-            return new Accounts(next, roles, revocations, logouts, revokedTokens.after(revoke.digests()));
+            return new Accounts(next, roles, revocations, logouts, revokedTokens.with(revoke.digests()));
         } else if (command instanceof AccountCommand.RemoveAccount remove) {
             TreeMap<String, Account> next = new TreeMap<>(accounts);
             if (next.remove(remove.name()) == null) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.authentication;
 
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.text.ErrorText;
@@ -92,7 +93,17 @@ public final class LoginRevoker {
         // Positive, and so small that the sum of two is an exact number in JSON.
         long mark = ThreadLocalRandom.current().nextLong(1, 1L << 52);
         long atMs = issuers.timeAtMs(Principal.providerOf(name), System.currentTimeMillis());
-        var command = new AccountCommand.RevokeLogins(new Revocation(name, mark, atMs));
-        return store.get().execute(command);
+        Revocation revocation = new Revocation(name, mark, atMs);
+        // The first command also works while a member runs 0.9.
+        return store.get()
+                .execute(new AccountCommand.RevokeLogins(revocation))
+                .exceptionallyCompose(failure -> isExhausted(failure)
+                        ? store.get().execute(new AccountCommand.RevokeLoginsBeyondLimit(revocation))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean isExhausted(Throwable failure) {
+        return Futures.cause(failure) instanceof RegistryException rejection
+                && rejection.code() == RegistryException.Code.RESOURCE_EXHAUSTED;
     }
 }

@@ -3,8 +3,6 @@
 package io.roster.server.security.authentication;
 
 import com.google.common.collect.ImmutableSortedSet;
-import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.ErrorText;
 import java.util.Collection;
 import java.util.Set;
 
@@ -15,9 +13,6 @@ import java.util.Set;
 public final class RevokedTokens {
 
     static final RevokedTokens NONE = new RevokedTokens(ImmutableSortedSet.of());
-
-    /** All of them are one record of 660 KB at most, which must fit into a command when a backup is restored. */
-    static final int MAX_TOKENS = 10_000;
 
     private final Set<String> digests;
 
@@ -34,24 +29,10 @@ public final class RevokedTokens {
         return digests.contains(sha256);
     }
 
-    /**
-     * The revoked tokens after a revocation.
-     *
-     * @throws RegistryException RESOURCE_EXHAUSTED if there would be too many
-     */
-    RevokedTokens after(Collection<String> revoked) {
-        RevokedTokens next = with(revoked);
-        if (next.digests.size() > MAX_TOKENS) {
-            throw RegistryException.exhausted(ErrorText.TOO_MANY_REVOKED_TOKENS.of(MAX_TOKENS));
-        }
-        return next;
-    }
-
-    /** The same without checks: they were read from a backup or snapshot. */
-    RevokedTokens with(Collection<String> stored) {
+    RevokedTokens with(Collection<String> revoked) {
         return new RevokedTokens(ImmutableSortedSet.<String>naturalOrder()
                 .addAll(digests)
-                .addAll(stored)
+                .addAll(revoked)
                 .build());
     }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.format;
 
+import com.google.common.collect.Lists;
 import io.roster.proto.storage.v1.StoredAccount;
 import io.roster.proto.storage.v1.StoredGrant;
 import io.roster.proto.storage.v1.StoredLogout;
@@ -17,9 +18,13 @@ import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Converts between accounts and their stored messages, without checks. Stateless; thread: any. */
 public final class AccountMapper {
+
+    /** Such a record has 660 KB. It must fit into a command when a backup is restored. */
+    private static final int TOKENS_PER_RECORD = 10_000;
 
     private AccountMapper() {}
 
@@ -81,8 +86,10 @@ public final class AccountMapper {
         return new Logout(stored.getLogin(), stored.getUser(), stored.getAtMs(), stored.getUntilMs());
     }
 
-    public static StoredRevokedTokens stored(RevokedTokens revoked) {
-        return StoredRevokedTokens.newBuilder().addAllSha256(revoked.all()).build();
+    /** Empty without revoked tokens, because an empty record would keep release 0.9 from reading the file. */
+    public static Stream<StoredRevokedTokens> stored(RevokedTokens revoked) {
+        return Lists.partition(List.copyOf(revoked.all()), TOKENS_PER_RECORD).stream()
+                .map(part -> StoredRevokedTokens.newBuilder().addAllSha256(part).build());
     }
 
     private static List<StoredGrant> stored(List<Grant> grants) {

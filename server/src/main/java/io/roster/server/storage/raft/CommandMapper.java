@@ -186,6 +186,8 @@ final class CommandMapper {
             return stored.setRemoveAccount(remove.name());
         } else if (command instanceof AccountCommand.RevokeLogins revoke) {
             return stored.setRevokeLogins(AccountMapper.stored(revoke.revocation()));
+        } else if (command instanceof AccountCommand.RevokeLoginsBeyondLimit revoke) {
+            return stored.setRevokeLoginsBeyondLimit(AccountMapper.stored(revoke.revocation()));
         } else if (command instanceof AccountCommand.LogOut end) {
             return stored.setLogOut(AccountMapper.stored(end.logout()));
         } else if (command instanceof AccountCommand.RevokeToken revoke) {
@@ -211,7 +213,14 @@ final class CommandMapper {
                     return Effect.at(index);
                 };
             }
-            case PUT_ACCOUNT, REMOVE_ACCOUNT, PUT_ROLE, REMOVE_ROLE, REVOKE_LOGINS, REVOKE_TOKEN, LOG_OUT -> {
+            case PUT_ACCOUNT,
+                    REMOVE_ACCOUNT,
+                    PUT_ROLE,
+                    REMOVE_ROLE,
+                    REVOKE_LOGINS,
+                    REVOKE_LOGINS_BEYOND_LIMIT,
+                    REVOKE_TOKEN,
+                    LOG_OUT -> {
                 AccountCommand command = accountCommand(stored);
                 yield (state, index) -> {
                     state.apply(command, index);
@@ -257,6 +266,9 @@ final class CommandMapper {
             case REMOVE_ROLE -> new AccountCommand.RemoveRole(stored.getRemoveRole());
             case LOG_OUT -> new AccountCommand.LogOut(AccountMapper.logout(stored.getLogOut()));
             case REVOKE_LOGINS -> new AccountCommand.RevokeLogins(AccountMapper.revocation(stored.getRevokeLogins()));
+            case REVOKE_LOGINS_BEYOND_LIMIT ->
+                new AccountCommand.RevokeLoginsBeyondLimit(
+                        AccountMapper.revocation(stored.getRevokeLoginsBeyondLimit()));
             case REVOKE_TOKEN ->
                 new AccountCommand.RevokeToken(
                         stored.getRevokeToken().getName(),

@@ -402,12 +402,8 @@ final class DurableState implements DurableData {
                 .map(logout -> Record.newBuilder()
                         .setLogout(AccountMapper.stored(logout))
                         .build()));
-        // An empty record would keep release 0.9 from reading the file.
-        all.add(Stream.of(accounts.revokedTokens())
-                .filter(revoked -> !revoked.all().isEmpty())
-                .map(revoked -> Record.newBuilder()
-                        .setRevokedTokens(AccountMapper.stored(revoked))
-                        .build()));
+        all.add(AccountMapper.stored(accounts.revokedTokens())
+                .map(part -> Record.newBuilder().setRevokedTokens(part).build()));
         all.addAll(services.records());
         return Iterators.concat(
                 Iterators.concat(all.stream().map(Stream::iterator).iterator()), DurableRecords.of(configs));

@@ -10,7 +10,6 @@ import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.PrincipalView;
 import io.roster.server.security.principal.Role;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Durable accounts as values: two operators cannot undo each other's changes. */
@@ -54,18 +53,23 @@ class AccountsTest {
     }
 
     @Test
-    void atTheLimitNoFurtherTokenIsRevokedAndNoneIsForgotten() {
-        List<String> digests = IntStream.range(0, RevokedTokens.MAX_TOKENS)
-                .mapToObj(Integer::toString)
-                .toList();
-        Accounts full = some.after(new AccountCommand.RevokeToken("script", digests), 3);
+    void theFirstKindOfRevocationKeepsItsLimitAndTheSecondHasNone() {
+        Accounts stored = Accounts.NONE;
+        for (int i = 0; i < Revocations.LIMIT; i++) {
+            stored = stored.after(new AccountCommand.RevokeLogins(new Revocation("corp#" + i, i + 1, 0)), i);
+        }
+        Accounts full = stored.after(new AccountCommand.RevokeLogins(new Revocation("corp#0", 7, 0)), 0);
+        Revocation further = new Revocation("ann", 5, 0);
 
-        assertThatThrownBy(() -> full.after(new AccountCommand.RevokeToken("job", List.of("a1")), 4))
-                .hasMessage("the limit of 10000 revoked tokens of the users file is reached");
-        assertThat(full.after(new AccountCommand.RevokeToken("script", List.of("0")), 4)
-                        .revokedTokens()
-                        .all())
-                .hasSameSizeAs(digests);
+        assertThatThrownBy(() -> full.after(new AccountCommand.RevokeLogins(further), 0))
+                .hasMessageContaining("users with revoked logins");
+        Revocations all = full.after(new AccountCommand.RevokeLoginsBeyondLimit(further), 0)
+                .revocations();
+
+        assertThat(all.all()).hasSize(Revocations.LIMIT + 1);
+        assertThat(List.of("ann", "corp#0", "corp#1")).map(all::mark).containsExactly(5L, 7L, 2L);
+        assertThat(all.version())
+                .isEqualTo(all.all().stream().mapToLong(Revocation::mark).sum());
     }
 
     @Test

@@ -38,6 +38,7 @@ import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.security.authentication.Account;
 import io.roster.server.security.authentication.AccountCommand;
+import io.roster.server.security.authentication.Revocation;
 import io.roster.server.security.authentication.UserRole;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.PrincipalView;
@@ -51,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -173,6 +175,26 @@ class CommandMapperTest {
         restored.load(folder.resolve("snapshot"));
         assertThat(restored.accounts().revokedTokens().all()).containsExactly("a1");
         assertThat(restored.digest()).isEqualTo(state.digest()).isNotEqualTo(emptyDigest);
+    }
+
+    @Test
+    void aSnapshotKeepsAnyNumberOfRevocations(@TempDir Path folder) throws IOException {
+        DurableState state = new DurableState(CONTENTS);
+        List<String> digests =
+                IntStream.range(0, 25_000).mapToObj("%064x"::formatted).toList();
+        Revocation ofAnn = new Revocation("ann", 1, 1);
+        StoredCommand.Builder beyondLimit = CommandMapper.stored(new AccountCommand.RevokeLoginsBeyondLimit(ofAnn));
+
+        apply(CommandMapper.stored(new AccountCommand.RevokeToken("job", digests)), state);
+        apply(beyondLimit, state);
+
+        assertThat(FormatVersions.KNOWN.of(beyondLimit)).isEqualTo(9);
+        assertThat(state.records()).toIterable().allMatch(record -> record.getSerializedSize() < 700_000);
+        DurableState restored = new DurableState(CONTENTS);
+        state.snapshot().writeTo(folder.resolve("snapshot"));
+        restored.load(folder.resolve("snapshot"));
+        assertThat(List.copyOf(restored.accounts().revokedTokens().all())).isEqualTo(digests);
+        assertThat(restored.accounts().revocations().all()).containsExactly(ofAnn);
     }
 
     @Test
