@@ -4,7 +4,7 @@
 // Pages about who may do what.
 import { html, useState } from './preact.js';
 import { call, useCall } from './api.js';
-import { showWarnings } from './credential-warnings.js';
+import { showUnconfirmed, showWarnings } from './credential-warnings.js';
 import { access, Action, Dialog, Failure, Form, mayEverywhere, Scope, Table } from './parts.js';
 import { namespace as selectedNamespace } from './route.js';
 import { t } from './text.js';
@@ -28,7 +28,7 @@ function Password() {
   const submit = async ({ oldPassword, newPassword, again }) => {
     setChanged(false);
     if (newPassword !== again) throw new Error(t('The new passwords differ.'));
-    await call('Auth/ChangePassword', { user: access.user, oldPassword, newPassword }).then(showWarnings);
+    await call('Auth/ChangePassword', { user: access.user, oldPassword, newPassword }).then(showWarnings, showUnconfirmed);
     setChanged(true);
   };
   return html`<section class="card"><h2>${t('Your password')}</h2>
@@ -66,7 +66,7 @@ function Edit({ title, given = {}, roles, onClose }) {
     const clearing = !keepsPermissions && !grants.length && !chosen.length ? { clearPermissions: true } : {};
     if (roles) {
       const permissions = keepsPermissions ? {} : { grants, roles: chosen };
-      await call('Operator/SetUser', { name, password: password || undefined, ...permissions, ...clearing, ...precondition }).then(showWarnings);
+      await call('Operator/SetUser', { name, password: password || undefined, ...permissions, ...clearing, ...precondition }).then(showWarnings, showUnconfirmed);
     } else {
       await call('Operator/SetUserRole', { role: { name, grants }, ...clearing, ...precondition });
     }
@@ -95,7 +95,7 @@ function Principals() {
     setToken((await call('Operator/CreateToken', { name, grants: [grant] })).token);
     refresh();
   };
-  const remove = (method, name) => () => call(method, { name }).then(showWarnings).then(refresh);
+  const remove = (method, name) => () => call(method, { name }).then(showWarnings, showUnconfirmed).then(refresh);
   const roles = [ADMIN, ...(listed?.roles ?? [])];
   const change = (row, method, question, choices) => html`
     <button type="button" aria-label=${t('Change {0}', row.name)} onClick=${() => edit({ title: t('Change {0}', row.name), given: row, roles: choices })}>${t('Change')}</button>
@@ -106,7 +106,7 @@ function Principals() {
     : row.inUsersFile ? html`<span class="soft">${t('in the users file')}</span>` : change(row, 'Operator/DeleteUser', refused, roles));
   const revoke = ({ kind, name }) => kind === 'KIND_USER' && html`${' '}<${Action} namespace=${null} label=${t('Revoke the logins of {0}', name)}
     question=${t('The open streams of this user are closed, and its login tokens are rejected. Anyone who has the password can log in again.')}
-    run=${() => call('Operator/RevokeLogins', { user: name }).then(showWarnings).then(refresh)}>${t('Revoke logins')}<//>`;
+    run=${() => call('Operator/RevokeLogins', { user: name }).then(showWarnings, showUnconfirmed).then(refresh)}>${t('Revoke logins')}<//>`;
   const kinds = { KIND_USER: t('user'), KIND_TOKEN: t('token'), KIND_CERTIFICATE: t('certificate') };
   const keyed = (all) => all.map((each) => ({ ...each, key: each.name }));
   if (!data || !listed) return html`<${Failure} error=${error ?? rolesError} />`;

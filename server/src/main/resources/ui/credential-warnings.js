@@ -14,6 +14,18 @@ const views = new Set();
 /** @param {{warnings?: Warning[]}} response */
 export const showWarnings = ({ warnings = [] }) => views.forEach((show) => show(warnings));
 
+/** The errors of a revocation that is stored, but that a member has not confirmed. */
+const UNCONFIRMED = ['REVOCATION_UNCONFIRMED', 'PASSWORD_UNCONFIRMED'];
+
+/**
+ * Shows such an error like a warning, because the change was made. Throws any other error again.
+ * @param {{message: string, coded?: {code?: string}}} error
+ */
+export function showUnconfirmed(error) {
+  if (!UNCONFIRMED.includes(error.coded?.code ?? '')) throw error;
+  showWarnings({ warnings: [{ text: error.message, codedText: error.coded }] });
+}
+
 /** It stands outside the pages, because the change may end the user's own login. */
 export function CredentialWarnings() {
   const [shown, show] = useState([]);

@@ -259,7 +259,7 @@ class CommandsIT {
             ok(server, "user", "delete", "tester");
             assertThat(run(server, Map.of("ROSTER_TOKEN", token), "services").code())
                     .isEqualTo(1);
-            ok(server, "logout");
+            assertThat(ok(server, "logout")).contains("The login has ended");
             assertThat(run(server, Map.of(), "status").code()).isEqualTo(1);
         }
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Today's commands do not let a server of 0.9 empty the fields that they omit. */
+/** Today's commands do not let a server of 0.9 empty the fields that they omit, and say what it cannot do. */
 @Tag("upgrade")
 class PartialChangesIT {
 
@@ -49,6 +49,23 @@ class PartialChangesIT {
 
             assertThat(run(port, 0, "user list")).doesNotContain("read:prod");
             assertThat(run(port, 0, "namespace list")).doesNotContain("trials");
+        }
+    }
+
+    @Test
+    void aLogoutSaysThatTheTokenRemainsValid() throws Exception {
+        Path users = Files.writeString(folder.resolve("operators.json"), """
+                {"tokens": [{"name": "admin", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}]}
+                """.formatted(token.sha256()));
+        try (UpgradedServers old = new UpgradedServers(folder, "--users=" + users, "--startup-grace=0")) {
+            old.start(ReleasedState.of("0.9"), 1);
+            int port = old.port(0);
+            Path saved = Files.createDirectories(folder.resolve("roster")).resolve("login");
+            Files.writeString(saved, "token=of-a-login\nserver=http://127.0.0.1:" + port);
+
+            assertThat(run(port, 0, "logout")).contains("remains valid");
+
+            assertThat(saved).doesNotExist();
         }
     }
 

@@ -80,6 +80,26 @@ class LdapIT {
     }
 
     @Test
+    void aConsoleIsRenewedOnlyWhileTheDirectoryHasItsUser() throws IOException {
+        String first = Objects.requireNonNull(access.logins())
+                .renewableLogin("developer", "secret", HOST)
+                .join()
+                .token();
+        nowMs.addAndGet(60_001);
+        String renewed = Objects.requireNonNull(access.logins())
+                .renew(first, HOST)
+                .join()
+                .orElseThrow();
+
+        restart(ldap -> ldap.put("userFilter", "(!(uid=developer))"));
+
+        assertThatThrownBy(() -> Objects.requireNonNull(access.logins())
+                        .renew(renewed, HOST)
+                        .join())
+                .hasMessageContaining("wrong password");
+    }
+
+    @Test
     void withoutAGroupBaseOnlyMemberOfCounts() throws IOException {
         restart(ldap -> ldap.remove("groupBase"));
         assertThat(outcome("developer", "secret")).isEqualTo(DEVELOPER);

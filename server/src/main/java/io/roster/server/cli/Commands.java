@@ -6,6 +6,7 @@ import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.cli.command.Completion;
 import io.roster.server.cli.command.Examples;
+import io.roster.server.cli.command.LogoutCommand;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.text.Suggestion;
@@ -87,7 +88,7 @@ final class Commands {
             case "__complete" -> Completion.of(rest, LOCAL).forEach(out::println);
             case "logout" -> {
                 warnOfIgnored(rest, "for logout: there is only one saved login");
-                out.println(logOut());
+                return logOut();
             }
             default -> {
                 if (arguments.contains("--version") || arguments.contains("-V")) {
@@ -108,8 +109,7 @@ final class Commands {
     private static String plainHelp(String name) {
         return switch (name) {
             case "version" -> Help.ofPlain(name, "", "Prints the version of this command.");
-            case "logout" ->
-                Help.ofPlain(name, "", "Deletes the server address and the token that roster login saved.");
+            case "logout" -> Help.ofPlain(name, "", LogoutCommand.DESCRIPTION);
             case "completion" ->
                 Help.ofPlain(name, " [SHELL]", "Prints the completion script for bash (the default), zsh or fish.");
             default -> "";
@@ -131,10 +131,9 @@ final class Commands {
         return script;
     }
 
-    private static String logOut() {
+    private int logOut() {
         try {
-            ClientCommands.logOut();
-            return "Logged out. The saved token is deleted, but not revoked: a copy of it stays valid.";
+            return new LogoutCommand(out, err).run();
         } catch (IOException failure) {
             throw new ConfigException(PrivateFiles.problem(failure));
         }

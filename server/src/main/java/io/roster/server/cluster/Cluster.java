@@ -112,6 +112,11 @@ public record Cluster(
     }
 
     @Override
+    public CompletableFuture<Void> whenSettled() {
+        return membership.whenSettled();
+    }
+
+    @Override
     public String problem() {
         if (isRemoved()) {
             return REMOVED;

@@ -130,7 +130,7 @@ final class CommandsPage {
         | command | meaning |
         |---|---|
         | `roster server [OPTIONS]` | Starts a server with the given [settings](server-settings.md). |
-        | `roster logout` | Deletes the server address and token that `roster login` saved. |
+        | `roster logout` | Ends the saved login on all members, and deletes the saved address and token. An API token stays valid. |
         | `roster completion [SHELL]` | Prints the completion script for bash (default), zsh or fish. |
         | `roster version` | Prints the version. |
         | `roster help [COMMAND]` | Lists the commands, or describes one. |

@@ -52,6 +52,10 @@ final class ExitCodesPage {
         If a cluster member does not respond, `why`, `callers`, `unused`, `addresses` and `versions` print what the other
         members know, and exit with 1. Run the command again when all members are up.
 
+        If a member that may still serve clients has not confirmed a revocation, `user revoke`, `user delete`, `token delete`,
+        `logout` and a `user set` that replaces a password exit with 1. The [revocation is stored](leaked-credentials.md)
+        nevertheless. If `logout` cannot end its login, it says that the token remains valid, and exits with 0.
+
         ## Server
 
         A server that cannot start prints one line that says what to do. It may already have repaired damaged files.

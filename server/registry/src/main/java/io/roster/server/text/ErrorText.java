@@ -82,11 +82,15 @@ public enum ErrorText implements Template {
     TOKEN_ONLY_IN_FILES("the token was not created, because this cluster keeps no durable data (--durable=false). Run"
             + " roster new-token, and add the token to {0} on every member"),
     TOKEN_NOT_REVOKED("the token {0} was not revoked: {1}. To revoke it now, remove it from {2} on every member"),
-    TOO_MANY_REVOKED_TOKENS("the limit of {0} revoked tokens of the users file is reached"),
     USERS_FILE_UNKNOWN("nothing was changed, because {0} has a different users file and did not say what it contains."
             + " It is not responding, or runs 0.9. Repair, stop or upgrade it, or make the files equal"),
     ACCOUNTS_NOT_APPLIED("the change is stored, but these members have not applied it and still use the former"
             + " accounts: {0}. Repair or stop them (see roster status)"),
+    REVOCATION_UNCONFIRMED("the revocation is stored, but these members have not confirmed it and may still accept"
+            + " the credential: {0}. Reconnect, repair or stop them (see roster status)"),
+    PASSWORD_UNCONFIRMED("the new password is set and the revocation of the old one is stored, but these members have"
+            + " not confirmed it and may still accept the old one: {0}. Reconnect, repair or stop them (see roster"
+            + " status)"),
     TOKEN_TAKEN_BACK("the new token {0} was deleted again: {1}"),
     USERS_FILE_UNWRITABLE("the users file cannot be changed: {0}"),
     MEMBERS_CHANGED("the members were not changed: another change came first. Try again"),
@@ -117,7 +121,7 @@ public enum ErrorText implements Template {
     LOGIN_OUTDATED(
             "a secret is withheld, because the login has expired or its password or key has changed; log in again"),
     TOO_MANY_LOGOUTS("there are too many recent logouts"),
-    LOGOUT_NOT_STORED("You are logged out, but a copy of your cookie may still work on other members or"
+    LOGOUT_NOT_STORED("You are logged out, but a copy of your token or cookie remains valid on other members and"
             + " after a restart, because the logout was not stored ({0}). To end all your logins, an"
             + " operator can run: roster user revoke {1}"),
     HIDDEN_BY_USERS_FILE("The credential and grants of {0} stay as they were, because the users file has an"
@@ -131,7 +135,6 @@ public enum ErrorText implements Template {
     NO_USER_TO_REVOKE("there is no user {0}. For a user of LDAP or single sign-on, write PROVIDER#NAME"),
     HAS_NO_LOGINS("{0} is a token or a certificate, so it has no logins to revoke; replace or remove it instead"),
     NO_SUCH_PROVIDER("there is no identity provider {0} in the users file"),
-    REVOKE_PROVIDER("revoke all logins of a provider with --provider, which frees the entries of its users"),
     LOGIN_EXPIRED("this login has expired, was used already or began in another browser; log in again"),
     NO_RULE_MATCHES("no rule matches {0}: {1}. Ask an operator to add a rule for this user to the users file"),
     PROVIDER_UNAVAILABLE("the identity provider {0} is unavailable: {1}"),

@@ -19,6 +19,7 @@ import io.roster.proto.v1.SetUserRoleRequest;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.audit.AuditDetails;
+import io.roster.server.security.authentication.AccountEditor;
 import io.roster.server.security.authentication.Accounts;
 import io.roster.server.security.authentication.LoginRevoker;
 import io.roster.server.security.authentication.Permissions;
@@ -33,6 +34,7 @@ import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +47,6 @@ public final class AccessCalls {
     private AccessCalls() {}
 
     public static void addTo(UnaryMethods methods, AccessOperations operations, RecentUsers recent) {
-        CredentialWarnings warnings = operations.warnings();
         methods.now(
                 OperatorGrpc.getListPrincipalsMethod(),
                 (request, caller) -> ListPrincipalsResponse.newBuilder()
@@ -58,10 +59,9 @@ public final class AccessCalls {
         methods.later(
                 OperatorGrpc.getDeleteUserMethod(),
                 (user, caller) -> operations
-                        .change(caller, "DeleteUser", user.getName(), editor -> editor.deleteUser(user.getName()))
-                        .thenApply(unreached -> DeleteUserResponse.newBuilder()
-                                .addAllWarnings(
-                                        CredentialWarnings.encode(warnings.ofAccount(user.getName(), unreached)))
+                        .remove(caller, "DeleteUser", user.getName(), editor -> editor.deleteUser(user.getName()))
+                        .thenApply(warnings -> DeleteUserResponse.newBuilder()
+                                .addAllWarnings(CredentialWarnings.encode(warnings))
                                 .build()));
         methods.empty(OperatorGrpc.getSetUserRoleMethod(), (request, caller) -> setRole(operations, request, caller));
         methods.empty(
@@ -79,10 +79,9 @@ public final class AccessCalls {
         methods.later(
                 OperatorGrpc.getDeleteTokenMethod(),
                 (token, caller) -> operations
-                        .change(caller, "DeleteToken", token.getName(), editor -> editor.deleteToken(token.getName()))
-                        .thenApply(unreached -> DeleteTokenResponse.newBuilder()
-                                .addAllWarnings(
-                                        CredentialWarnings.encode(warnings.ofAccount(token.getName(), unreached)))
+                        .remove(caller, "DeleteToken", token.getName(), editor -> editor.deleteToken(token.getName()))
+                        .thenApply(warnings -> DeleteTokenResponse.newBuilder()
+                                .addAllWarnings(CredentialWarnings.encode(warnings))
                                 .build()));
     }
 
@@ -94,24 +93,22 @@ public final class AccessCalls {
         Precondition precondition =
                 new Precondition(user.getCreateOnly(), user.hasExpectedRevision() ? user.getExpectedRevision() : null);
         String password = user.hasPassword() ? user.getPassword() : null;
-        boolean replacesPassword = password != null && operations.isDurable(name);
+        Function<AccountEditor, CompletableFuture<Void>> change =
+                editor -> editor.setUser(name, password, permissions, precondition);
+        if (password != null && operations.isDurable(name)) {
+            return operations
+                    .replacePassword(caller, "SetUser", name, details(permissions), change)
+                    .thenApply(warnings -> SetUserResponse.newBuilder()
+                            .setNotice(LoginRevoker.afterPasswordChange(name))
+                            .addAllWarnings(CredentialWarnings.encode(warnings))
+                            .build());
+        }
         return operations
-                .change(
-                        caller,
-                        "SetUser",
-                        name,
-                        details(permissions),
-                        editor -> editor.setUser(name, password, permissions, precondition))
-                .thenApply(unreached -> {
-                    SetUserResponse.Builder response = SetUserResponse.newBuilder();
-                    List<Sentence> warnings = operations.warnings().ofAccount(name, unreached);
-                    if (replacesPassword) {
-                        response.setNotice(LoginRevoker.afterPasswordChange(name));
-                        warnings = operations.warnings().ofPassword(name, warnings);
-                    }
-                    return response.addAllWarnings(CredentialWarnings.encode(warnings))
-                            .build();
-                });
+                .change(caller, "SetUser", name, details(permissions), change)
+                .thenApply(unreached -> operations.warnings().ofAccount(name, unreached))
+                .thenApply(warnings -> SetUserResponse.newBuilder()
+                        .addAllWarnings(CredentialWarnings.encode(warnings))
+                        .build());
     }
 
     private static CompletableFuture<List<Sentence>> setRole(
@@ -152,21 +149,16 @@ public final class AccessCalls {
             AccessOperations operations, RecentUsers recent, RevokeLoginsRequest whose, Caller caller) {
         RevokeLoginsResponse.Builder response = RevokeLoginsResponse.newBuilder();
         if (whose.hasProvider()) {
-            return operations
-                    .revokeProvider(caller, whose.getProvider())
-                    .thenApply(unreached -> response.addAllWarnings(CredentialWarnings.encode(unreached))
-                            .build());
+            return operations.revokeProvider(caller, whose.getProvider()).thenApply(confirmed -> response.build());
         }
         String user = whose.getUser();
         return operations
                 .revokeUser(caller, user)
-                .thenCompose(unreached -> recent.isUnknown(user).thenApply(isUnknown -> {
+                .thenCompose(confirmed -> recent.isUnknown(user).thenApply(isUnknown -> {
                     if (isUnknown) {
                         response.addAllWarnings(CredentialWarnings.encode(List.of(ErrorText.USER_NOT_SEEN.of(user))));
                     }
-                    return response.setAbsent(operations.isAbsent(user))
-                            .addAllWarnings(CredentialWarnings.encode(unreached))
-                            .build();
+                    return response.setAbsent(operations.isAbsent(user)).build();
                 }));
     }
 

@@ -26,14 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The operations about users and tokens. Each method authorizes its caller first; a refusal is thrown as a
- * {@link RegistryException}. A change completes when it is in force on all connected members, with the warnings of
- * {@link AccountConfirmation}. Thread: any; no method blocks.
+ * {@link RegistryException}. A change completes when it is in force on all connected members, and a revocation when it
+ * is on all that may serve clients; see {@link AccountConfirmation}. Thread: any; no method blocks.
  */
 public final class AccessOperations {
 
     private final AccessControl access;
     private final CredentialWarnings warnings;
     private final AccountConfirmation confirmation;
+    private final LogoutOperation logout;
 
     /** Null on a standalone server. */
     private final @Nullable MemberFiles memberFiles;
@@ -42,11 +43,16 @@ public final class AccessOperations {
         this.access = access;
         this.warnings = new CredentialWarnings(access);
         this.confirmation = new AccountConfirmation(members);
+        this.logout = new LogoutOperation(access, members);
         this.memberFiles = members.equals(Members.NONE) ? null : new UsersFileQuestion(access, members);
     }
 
-    public CredentialWarnings warnings() {
+    CredentialWarnings warnings() {
         return warnings;
+    }
+
+    public LogoutOperation logout() {
+        return logout;
     }
 
     /** All users, tokens and certificates. */
@@ -67,7 +73,7 @@ public final class AccessOperations {
     }
 
     /**
-     * Changes users, tokens or roles. The streams of a removed user or token end.
+     * Changes users, tokens or roles without revoking a credential.
      *
      * @param action the name of the call, for the audit log
      * @param name the user, token or role
@@ -87,6 +93,23 @@ public final class AccessOperations {
         return store(caller, action, name, details, change).thenCompose(stored -> confirmation.await());
     }
 
+    /** Removes a user or a token, whose streams end. Completes with the warnings about what stays valid. */
+    public CompletableFuture<List<Sentence>> remove(
+            Caller caller, String action, String name, Function<AccountEditor, CompletableFuture<Void>> removal) {
+        return revoke(caller, action, name, removal).thenApply(confirmed -> warnings.ofAccount(name, List.of()));
+    }
+
+    /** Makes a change that replaces the password of a user. Completes with the warnings about what stays valid. */
+    public CompletableFuture<List<Sentence>> replacePassword(
+            Caller caller,
+            String action,
+            String user,
+            List<String> details,
+            Function<AccountEditor, CompletableFuture<Void>> change) {
+        return confirmPassword(user, store(caller, action, user, details, change))
+                .thenApply(others -> warnings.ofAccount(user, others));
+    }
+
     /** Creates a token. If a member does not apply it, it is removed again, because its secret is never shown. */
     CompletableFuture<ApiToken> createToken(Caller caller, String name, List<Grant> grants) {
         List<String> details = AuditDetails.of(grants, List.of());
@@ -98,8 +121,8 @@ public final class AccessOperations {
     }
 
     /** Revokes the logins of a local user or of {@code PROVIDER#SUBJECT}. */
-    CompletableFuture<List<Sentence>> revokeUser(Caller caller, String user) {
-        return change(caller, "RevokeLogins", user, editor -> access.revoker().revokeUser(user));
+    CompletableFuture<Void> revokeUser(Caller caller, String user) {
+        return revoke(caller, "RevokeLogins", user, editor -> access.revoker().revokeUser(user));
     }
 
     /** See {@link io.roster.server.security.authentication.LoginRevoker#isAbsent}. */
@@ -108,8 +131,8 @@ public final class AccessOperations {
     }
 
     /** Revokes the logins of all users of an identity provider. */
-    CompletableFuture<List<Sentence>> revokeProvider(Caller caller, String provider) {
-        return change(
+    CompletableFuture<Void> revokeProvider(Caller caller, String provider) {
+        return revoke(
                 caller,
                 "RevokeLogins",
                 provider + "#*",
@@ -125,6 +148,12 @@ public final class AccessOperations {
     public CompletableFuture<List<Sentence>> changePassword(
             String user, String oldPassword, String newPassword, String host) {
         return confirmPassword(user, editor().changePassword(user, oldPassword, newPassword, host));
+    }
+
+    private CompletableFuture<Void> revoke(
+            Caller caller, String action, String name, Function<AccountEditor, CompletableFuture<Void>> revocation) {
+        return store(caller, action, name, List.of(), revocation)
+                .thenCompose(stored -> confirmation.require(ErrorText.REVOCATION_UNCONFIRMED));
     }
 
     private <T> CompletableFuture<T> store(
@@ -151,7 +180,7 @@ public final class AccessOperations {
     }
 
     private CompletableFuture<List<Sentence>> confirmPassword(String user, CompletableFuture<Void> change) {
-        return change.thenCompose(stored -> confirmation.await())
-                .thenApply(unreached -> warnings.ofPassword(user, unreached));
+        return change.thenCompose(stored -> confirmation.require(ErrorText.PASSWORD_UNCONFIRMED))
+                .thenApply(confirmed -> warnings.ofPassword(user));
     }
 }

@@ -14,15 +14,15 @@ import java.util.stream.Stream;
 public record CredentialWarnings(AccessControl access) {
 
     /** For the change or deletion of a durable user or token, which the users file may hide. */
-    public List<Sentence> ofAccount(String name, List<Sentence> others) {
+    List<Sentence> ofAccount(String name, List<Sentence> others) {
         return access.editor().isInFile(name) ? and(others, ErrorText.HIDDEN_BY_USERS_FILE.of(name)) : others;
     }
 
     /** For a new password. */
-    public List<Sentence> ofPassword(String user, List<Sentence> others) {
+    List<Sentence> ofPassword(String user) {
         return access.authenticator().acceptsNacosTokensFor(user)
-                ? and(others, ErrorText.NACOS_TOKENS_STAY.of(user))
-                : others;
+                ? List.of(ErrorText.NACOS_TOKENS_STAY.of(user))
+                : List.of();
     }
 
     /** The warnings for a response. */

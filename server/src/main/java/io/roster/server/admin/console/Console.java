@@ -3,9 +3,8 @@
 package io.roster.server.admin.console;
 
 import com.google.common.base.CharMatcher;
-import io.roster.server.admin.access.AccountConfirmation;
+import io.roster.server.admin.access.LogoutOperation;
 import io.roster.server.admin.api.Feature;
-import io.roster.server.admin.api.Sentences;
 import io.roster.server.admin.api.ServerInfo;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.ServiceName;
@@ -14,13 +13,10 @@ import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.LoginService;
-import io.roster.server.security.authentication.Logout;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.security.principal.Role;
-import io.roster.server.text.ErrorText;
 import io.roster.server.text.Sentence;
-import io.roster.server.text.Shell;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
@@ -30,6 +26,7 @@ import io.roster.server.transport.http.SessionCookie;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +48,7 @@ public final class Console implements Feature {
     private final String nacosPath;
     private final boolean isBelowNacosPath;
     private final LiveEvents events;
+    private final LogoutOperation logout;
 
     /**
      * @param nacosPath the path of Nacos's console, which leads to this one
@@ -72,6 +70,7 @@ public final class Console implements Feature {
         this.nacosPath = nacosPath;
         this.isBelowNacosPath = isBelowNacosPath;
         this.events = new LiveEvents(registry, loop);
+        this.logout = new LogoutOperation(access, members);
         access.onChange(events::endAll);
     }
 
@@ -166,18 +165,28 @@ public final class Console implements Feature {
         }
     }
 
+    /** An open page sends this request regularly, so its user stays logged in. */
     private void session(Exchange exchange) {
-
         exchange.setHeader("Cache-Control", "no-store");
         String token = SessionCookie.read(exchange);
         LoginService logins = access.logins();
-        if (token != null && logins != null) {
-            // An open page sends this request regularly, so its user stays logged in.
-            String renewed = logins.renew(token);
-            if (renewed != null) {
-                SessionCookie.set(exchange, renewed, logins.tokenLifetimeMs());
-            }
+        if (token == null || logins == null) {
+            describeSession(exchange, logins);
+            return;
         }
+        CompletableFuture<Optional<String>> renewal = logins.renew(token, exchange.host());
+        exchange.answerWhenDone(renewal, failure -> {
+            if (failure != null) {
+                // Each further attempt with this cookie would count toward the LDAP directory's lockout.
+                SessionCookie.delete(exchange);
+                Futures.rethrow(failure);
+            }
+            renewal.join().ifPresent(renewed -> SessionCookie.set(exchange, renewed, logins.tokenLifetimeMs()));
+            describeSession(exchange, logins);
+        });
+    }
+
+    private void describeSession(Exchange exchange, @Nullable LoginService logins) {
         exchange.json(
                 200,
                 new Session(
@@ -211,7 +220,8 @@ public final class Console implements Feature {
         // Not stripped: a password may begin or end with a space.
         Map<String, String> form = exchange.parameters().values();
         exchange.answerWhen(
-                logins.login(form.getOrDefault("user", ""), form.getOrDefault("password", ""), exchange.host()),
+                logins.renewableLogin(
+                        form.getOrDefault("user", ""), form.getOrDefault("password", ""), exchange.host()),
                 login -> {
                     SessionCookie.set(exchange, login.token(), login.lifetimeMs());
                     exchange.json(200, List.of());
@@ -221,32 +231,20 @@ public final class Console implements Feature {
     /** Responds with a list of warnings. The status is 200 in any case, because this browser is logged out. */
     private void logOut(Exchange exchange) {
         String token = SessionCookie.read(exchange);
-        LoginService logins = access.logins();
         SessionCookie.delete(exchange);
-        if (token == null || logins == null) {
-            exchange.json(200, List.of());
-            return;
-        }
-        access.auditLogout(token, exchange.from());
-        Logout logout = logins.end(token);
-        if (logout == null) {
-            exchange.json(200, List.of());
-            return;
-        }
-        CompletableFuture<List<Sentence>> ended = access.revoker()
-                .logOut(logout)
-                .thenCompose(stored -> new AccountConfirmation(members)
-                        .await()
-                        .exceptionally(behind -> List.of(Sentences.of(Futures.cause(behind)))))
-                .exceptionally(failure -> List.of(ErrorText.LOGOUT_NOT_STORED.of(
-                        Sentences.of(Futures.cause(failure)), Shell.argument(logout.user()))));
-        exchange.answerWhen(
-                ended,
-                warnings -> exchange.json(
-                        200,
-                        warnings.stream()
-                                .map(each -> Map.of("text", each.text(), "codedText", HttpError.coded(each)))
-                                .toList()));
+        Optional.ofNullable(token)
+                .flatMap(present -> logout.end(present, exchange.from()))
+                .ifPresentOrElse(
+                        ended -> exchange.answerWhen(ended, result -> warn(exchange, result.warnings())),
+                        () -> warn(exchange, List.of()));
+    }
+
+    private static void warn(Exchange exchange, List<Sentence> warnings) {
+        exchange.json(
+                200,
+                warnings.stream()
+                        .map(each -> Map.of("text", each.text(), "codedText", HttpError.coded(each)))
+                        .toList());
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.roster.proto.v1.ServerSummary;
 import io.roster.server.cli.command.common.DurationOptions;
 import io.roster.server.cli.command.common.InputFile;
 import io.roster.server.cli.command.common.OutputFile;
-import io.roster.server.cli.command.common.SavedLogin;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.TimeArgument;
 import io.roster.server.cli.command.config.ConfigApplyCommand;
@@ -24,9 +23,7 @@ import io.roster.server.cli.command.config.SecretStatusCommand;
 import io.roster.server.cli.command.migration.HeldChangesCommand;
 import io.roster.server.cli.command.migration.MigrationCommands;
 import io.roster.server.cli.command.migration.WriteLogCommands;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -309,10 +306,5 @@ public final class ClientCommands {
             }
         }
         return parser;
-    }
-
-    /** Forgets what {@code roster login} has saved. */
-    public static void logOut() throws IOException {
-        Files.deleteIfExists(SavedLogin.file());
     }
 }

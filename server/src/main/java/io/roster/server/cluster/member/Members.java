@@ -68,6 +68,11 @@ public interface Members {
         return List.of();
     }
 
+    /** Completes when {@link #all} shows what has become of a member whose connection has just ended or begun. */
+    default CompletableFuture<Void> whenSettled() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /**
      * A server has ended and will not return: its clients' instances are removed at once, and it does not count for the majority
      * until it connects again. Fails with a RegistryException if it is connected or unknown.

@@ -37,6 +37,9 @@ public final class Membership {
 
     private static final long CHECK_MS = 500;
 
+    /** Enough for a link to connect again, and so to learn that the port of its member refuses connections. */
+    private static final long SETTLE_MS = 1_500;
+
     /** More than the age of any beacon. */
     private static final long CLOCK_TOLERANCE_MS = 10_000;
 
@@ -205,6 +208,11 @@ public final class Membership {
     /** See {@link Links#forget}. Completes when the view shows it. Any thread. */
     public CompletableFuture<Boolean> forget(String member) {
         return links.forget(member).whenCompleteAsync((isForgotten, failure) -> check(), loop::execute);
+    }
+
+    /** See {@link io.roster.server.cluster.member.Members#whenSettled}. Any thread. */
+    public CompletableFuture<Void> whenSettled() {
+        return CompletableFuture.runAsync(this::check, task -> loop.after(SETTLE_MS, task));
     }
 
     public SubscriberQuestions questions() {

@@ -5,11 +5,14 @@ package io.roster.server.protocol.roster;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ChangePasswordResponse;
 import io.roster.proto.v1.LoginResponse;
+import io.roster.proto.v1.LogoutResponse;
 import io.roster.proto.v1.PollDeviceLoginResponse;
 import io.roster.proto.v1.StartDeviceLoginResponse;
 import io.roster.server.admin.access.AccessOperations;
 import io.roster.server.admin.access.CredentialWarnings;
+import io.roster.server.admin.access.LogoutOperation;
 import io.roster.server.admin.api.UnaryMethods;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.LoginRevoker;
 import io.roster.server.security.authentication.LoginService;
@@ -20,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The Auth service: logs users in. Passwords are checked on a thread of their own, never on an event loop. Thread: any.
+ * The Auth service: logs users in and out. Passwords are checked on a thread of their own, never on an event loop. Thread: any.
  */
 final class AuthCalls {
 
@@ -42,6 +45,12 @@ final class AuthCalls {
                     })
                     .thenApply(AuthCalls::loggedIn);
         });
+        methods.later(
+                AuthGrpc.getLogoutMethod(),
+                (request, caller) -> accounts.logout()
+                        .end(request.getAccessToken(), caller.from())
+                        .orElseThrow(AuthCalls::noLogin)
+                        .thenApply(AuthCalls::loggedOut));
         methods.later(
                 AuthGrpc.getChangePasswordMethod(),
                 (request, caller) -> accounts.changePassword(
@@ -69,6 +78,18 @@ final class AuthCalls {
         return LoginResponse.newBuilder()
                 .setAccessToken(login.token())
                 .setExpiresInMs(login.lifetimeMs())
+                .build();
+    }
+
+    private static RegistryException noLogin() {
+        return RegistryException.of(
+                RegistryException.Code.UNAUTHENTICATED, "the token is not from a login at this server or its cluster");
+    }
+
+    private static LogoutResponse loggedOut(LogoutOperation.Result result) {
+        return LogoutResponse.newBuilder()
+                .setStored(result.isStored())
+                .addAllWarnings(CredentialWarnings.encode(result.warnings()))
                 .build();
     }
 

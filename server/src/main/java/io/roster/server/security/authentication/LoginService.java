@@ -104,11 +104,14 @@ public final class LoginService implements AutoCloseable {
      *     attempts; with LDAP also UNAVAILABLE, or PERMISSION_DENIED if no rule matches
      */
     public CompletableFuture<Login> login(String user, String password, String host) {
+        return check(user, password, host).thenApply(known -> loggedIn(known, tokens.issue(known), host));
+    }
+
+    /** The same for the console, which will {@link #renew} the token. */
+    public CompletableFuture<Login> renewableLogin(String user, String password, String host) {
         return check(user, password, host).thenApply(known -> {
-            String token = tokens.issue(known);
-            lastLogins.put(new UserAtHost(known.name(), host), accepted());
-            audit.accessed(known.name(), host, "login", "server", "OK");
-            return new Login(token, tokens.lifetimeMs(), known);
+            String token = tokens.issue(known, known.isForeign() ? new LdapPassword(user, password) : null);
+            return loggedIn(known, token, host);
         });
     }
 
@@ -123,12 +126,39 @@ public final class LoginService implements AutoCloseable {
     }
 
     /**
-     * A new token in place of a valid one, for people who keep a page open; null if they must log in again.
+     * A new token in place of a valid one, for people who keep a page open. For a user of the LDAP directory, this
+     * checks the password again, as for an application that logs in again.
      *
+     * @return empty if the token is not renewed, and so stays valid until it expires. Fails if the directory rejects the
+     *     user now; the login has then ended on this server.
      * @throws RegistryException UNAUTHENTICATED if it is not a valid token of a login
      */
-    public @Nullable String renew(String token) {
-        return tokens.renew(token, directory.get());
+    public CompletableFuture<Optional<String>> renew(String token, String host) {
+        UserDirectory users = directory.get();
+        Principal user = tokens.verify(token, users);
+        LdapProvider ldap = users.ldap();
+        if (ldap == null || !ldap.name().equals(Principal.providerOf(user.name()))) {
+            return CompletableFuture.completedFuture(Optional.ofNullable(tokens.renew(token, users)));
+        }
+        LdapPassword typed = tokens.ldapPassword(token).orElse(null);
+        if (typed == null) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return checkInLdap(users, ldap, typed.name(), typed.password(), host)
+                .thenApply(present -> {
+                    if (!present.name().equals(user.name())) {
+                        throw PasswordChecks.wrongPassword();
+                    }
+                    return Optional.ofNullable(tokens.renew(token, present, typed));
+                })
+                .exceptionallyCompose(failure -> {
+                    if (!isRejection(failure)) {
+                        return CompletableFuture.completedFuture(Optional.empty());
+                    }
+                    tokens.end(token);
+                    audit.refused(user.name(), host, "login", "server", AuditLog.outcome(failure));
+                    return CompletableFuture.failedFuture(failure);
+                });
     }
 
     /** Ends the login of a token on this server, and returns what the others must learn; null for an invalid token. */
@@ -195,6 +225,19 @@ public final class LoginService implements AutoCloseable {
 
     AuditLog audit() {
         return audit;
+    }
+
+    private Login loggedIn(Principal user, String token, String host) {
+        lastLogins.put(new UserAtHost(user.name(), host), accepted());
+        audit.accessed(user.name(), host, "login", "server", "OK");
+        return new Login(token, tokens.lifetimeMs(), user);
+    }
+
+    /** An outage of the directory or a rate limit says nothing about a user. */
+    private static boolean isRejection(Throwable failure) {
+        return Futures.cause(failure) instanceof RegistryException rejection
+                && (rejection.code() == RegistryException.Code.UNAUTHENTICATED
+                        || rejection.code() == RegistryException.Code.PERMISSION_DENIED);
     }
 
     private CompletableFuture<Principal> check(String name, String password, String host) {

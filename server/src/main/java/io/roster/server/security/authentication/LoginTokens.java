@@ -23,12 +23,14 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and verifies login tokens: JWTs signed with HS256, with a limited lifetime. Thread: any. */
@@ -44,6 +46,9 @@ public final class LoginTokens {
 
     /** The claim with the {@link Revocations#mark}; absent if that is 0. */
     private static final String MARK = "mark";
+
+    /** The claim with the sealed {@link LdapPassword}. Only the console's tokens have it. */
+    private static final String LDAP_PASSWORD = "ldap";
 
     /** Browsers drop a cookie of more than 4,096 bytes, which include its name and attributes. */
     private static final int MAX_COOKIE_LENGTH = 3_800;
@@ -85,9 +90,15 @@ public final class LoginTokens {
      * The claims of a signed token.
      *
      * @param login identifies the login; the tokens that replace each other have the same one
+     * @param loginS see {@link #LOGIN_TIME}; null in a token of Nacos
      * @param rules see {@link Principal#rules}
      */
-    private record Claims(String subject, String login, List<String> rules, VerifiedCredential.Login credential) {}
+    private record Claims(
+            String subject,
+            String login,
+            @Nullable Long loginS,
+            List<String> rules,
+            VerifiedCredential.Login credential) {}
 
     /**
      * @param wallMs the time of day, milliseconds since 1970
@@ -169,8 +180,13 @@ public final class LoginTokens {
      * @throws RegistryException FAILED_PRECONDITION if the token is too large for a cookie
      */
     public String issue(Principal user) {
+        return issue(user, null);
+    }
+
+    /** The same with what the renewal of an LDAP login needs. */
+    String issue(Principal user, @Nullable LdapPassword password) {
         long nowS = TimeUnit.MILLISECONDS.toSeconds(wallMs.getAsLong());
-        String token = issue(user, UUID.randomUUID().toString(), nowS);
+        String token = issue(user, UUID.randomUUID().toString(), nowS, password);
         if (token.length() > MAX_COOKIE_LENGTH) {
             throw RegistryException.precondition(
                     "matching rules: " + user.rules().size() + " (expected: at most about 150 for one user)");
@@ -186,24 +202,49 @@ public final class LoginTokens {
      */
     @Nullable
     String renew(String token, UserDirectory directory) {
-        Principal principal = verify(token, directory);
+        return renew(token, verify(token, directory), null);
+    }
+
+    /** The same for a token that was verified, and whose user has logged in again. */
+    @Nullable
+    String renew(String token, Principal user, @Nullable LdapPassword password) {
         Claims claims = check(token);
-        try {
-            Long loginS = SignedJWT.parse(token).getJWTClaimsSet().getLongClaim(LOGIN_TIME);
-            boolean isRecent =
-                    loginS != null && wallMs.getAsLong() - TimeUnit.SECONDS.toMillis(loginS) < LONGEST_SESSION_MS;
-            return isRecent ? issue(principal, claims.login(), loginS) : null;
-        } catch (ParseException malformed) {
-            throw invalid();
+        Long loginS = claims.loginS();
+        if (loginS == null || wallMs.getAsLong() - TimeUnit.SECONDS.toMillis(loginS) >= LONGEST_SESSION_MS) {
+            return null;
         }
+        return issue(user, claims.login(), loginS, password);
+    }
+
+    /** The password in a token that was verified; empty if it has none. */
+    Optional<LdapPassword> ldapPassword(String token) {
+        JWTClaimsSet claims = signedClaims(token, ISSUER);
+        if (claims == null || !(claims.getClaim(LDAP_PASSWORD) instanceof String sealed)) {
+            return Optional.empty();
+        }
+        return Stream.concat(Stream.of(verifier), others.values().stream())
+                .flatMap(member -> LdapPassword.open(sealed, member.getSecret(), claims.getJWTID()).stream())
+                .findFirst();
+    }
+
+    /** A password that does not fit into a cookie is left out. Its login is then not renewed. */
+    private String issue(Principal principal, String login, long loginS, @Nullable LdapPassword password) {
+        JWTClaimsSet claims = claimsOf(principal, login, loginS);
+        if (password == null) {
+            return sign(claims);
+        }
+        String token = sign(new JWTClaimsSet.Builder(claims)
+                .claim(LDAP_PASSWORD, password.seal(key, login))
+                .build());
+        return token.length() > MAX_COOKIE_LENGTH ? sign(claims) : token;
     }
 
     @SuppressWarnings("JavaUtilDate") // The library's own type.
-    private String issue(Principal principal, String login, long loginS) {
+    private JWTClaimsSet claimsOf(Principal principal, String login, long loginS) {
         VerifiedCredential.Login proof = (VerifiedCredential.Login) principal.credential();
         // Times in a JWT are whole seconds, so the lifetime is rounded up.
         Instant now = Instant.ofEpochMilli(wallMs.getAsLong());
-        JWTClaimsSet claims = new JWTClaimsSet.Builder()
+        return new JWTClaimsSet.Builder()
                 .issuer(ISSUER)
                 .subject(principal.name())
                 .issueTime(Date.from(now))
@@ -214,7 +255,6 @@ public final class LoginTokens {
                 .claim(RULES, principal.isForeign() ? principal.rules() : null)
                 .claim(LOGIN_TIME, loginS)
                 .build();
-        return sign(claims);
     }
 
     /** Signs claims so that any member can check them. They need an issuer, which tells them from other tokens. */
@@ -376,7 +416,11 @@ public final class LoginTokens {
         String login = Objects.requireNonNullElse(signed.getJWTID(), digest);
         long mark = Objects.requireNonNullElse(signed.getLongClaim(MARK), 0L);
         return new Claims(
-                subject, login, rules, new VerifiedCredential.Login(fingerprint, mark, expiry.getTime(), login));
+                subject,
+                login,
+                signed.getLongClaim(LOGIN_TIME),
+                rules,
+                new VerifiedCredential.Login(fingerprint, mark, expiry.getTime(), login));
     }
 
     static RegistryException invalid() {

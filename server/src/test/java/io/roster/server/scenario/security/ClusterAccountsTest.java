@@ -20,6 +20,7 @@ import io.roster.proto.v1.RegistryGrpc;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.SetUserRequest;
 import io.roster.proto.v1.WatchRequest;
+import io.roster.server.cli.CommandProcess;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.fixture.Ports;
@@ -179,7 +180,7 @@ class ClusterAccountsTest extends Sites {
         Site asked = members.get((away + 1) % members.size());
         members.get(away).close();
 
-        deleteToken(asked, "script");
+        assertThat(deleteToken(asked, "script")).isEmpty();
 
         Site returned = start(away).get(0);
         Site.eventually(() -> assertThat(names(returned)).containsExactly("ann", "operator"));
@@ -196,20 +197,49 @@ class ClusterAccountsTest extends Sites {
     }
 
     @Test
-    void aLostMemberIsNamedAndFailsNoCommand() throws IOException {
-        startAll().forEach(Site::close);
-        // This port neither responds nor refuses connections.
-        opened(new ServerSocket(ports.get(2), 1_000, InetAddress.getLoopbackAddress()));
-        List<Site> members = start(0, 1);
+    void aLostMemberFailsARevocationThatIsStoredButNoOtherChange() throws IOException {
+        List<Site> members = startBesideALostMember();
         Site asked = members.get(0);
-        awaitQuorum(members);
-        Site.eventually(() ->
-                assertThat(asked.parts().members().all()).anyMatch(each -> each.state() == MemberView.State.LOST));
 
-        assertThat(deleteToken(asked, "script")).singleElement().asString().contains("cannot be reached", name(2));
+        assertRejected(() -> deleteToken(asked, "script"), "UNAVAILABLE", "revocation is stored", name(2));
         ApiToken replacement = createToken(asked, "script");
-
         assertThat(members).allMatch(member -> accepts(member, replacement) && !accepts(member, leaked));
+
+        setUser(asked, "bob");
+        assertRejected(() -> changePassword(asked, "bob"), "UNAVAILABLE", "is stored", name(2));
+        assertThat(members).allMatch(member -> logsIn(member, "bob", "other"));
+        for (String request : List.of("PUT /nacos/v1/auth/users?newPassword=third&", "DELETE /nacos/v3/auth/user?")) {
+            assertThat(PEER.http(asked.port(), request + "username=bob&accessToken=" + operator.secret()))
+                    .as(request)
+                    .doesNotStartWith("HTTP/1.1 200")
+                    .contains("is stored", name(2));
+        }
+        assertThat(names(asked)).doesNotContain("bob");
+    }
+
+    @Test
+    void eachCommandThatRevokesExitsWithOneBesideALostMember() throws IOException {
+        Site asked = startBesideALostMember().get(0);
+        setUser(asked, "bob");
+        Files.writeString(folder.resolve("token"), operator.secret());
+        Files.writeString(folder.resolve("password"), "other\n");
+        CommandProcess commands = opened(new CommandProcess(folder, Map.of("ROSTER_PASSWORD", "secret")));
+        assertThat(commands.run("login --user ann --server 127.0.0.1:" + asked.port())
+                        .exitCode())
+                .isZero();
+
+        for (String line : List.of(
+                "token delete script --token-file token",
+                "user revoke bob --token-file token -o json",
+                "call RevokeLogins {\"user\":\"bob\"} --token-file token",
+                "user set bob --token-file token <password",
+                "user delete bob --token-file token -o yaml",
+                "logout")) {
+            CommandProcess.Result result = commands.run(line);
+            assertThat(result.exitCode()).as(line).isOne();
+            assertThat(result.err()).as(line).contains("is stored", name(2));
+        }
+        assertThat(folder.resolve("roster/login")).doesNotExist();
     }
 
     @Test
@@ -315,6 +345,17 @@ class ClusterAccountsTest extends Sites {
             assertThat(member.parts().durableLog().clusterVersion()).isGreaterThan(8);
         }));
         awaitQuorum(members);
+        return members;
+    }
+
+    private List<Site> startBesideALostMember() throws IOException {
+        startAll().forEach(Site::close);
+        // This port neither responds nor refuses connections.
+        opened(new ServerSocket(ports.get(2), 1_000, InetAddress.getLoopbackAddress()));
+        List<Site> members = start(0, 1);
+        awaitQuorum(members);
+        Site.eventually(() -> assertThat(members.get(0).parts().members().all())
+                .anyMatch(each -> each.state() == MemberView.State.LOST));
         return members;
     }
 

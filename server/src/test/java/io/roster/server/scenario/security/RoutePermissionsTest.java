@@ -317,8 +317,8 @@ class RoutePermissionsTest {
         assertThat(walk(server.as(server.operator)).values())
                 .doesNotContain(Status.Code.PERMISSION_DENIED)
                 .satisfies(codes -> assertThat(codes.stream().filter(Status.Code.UNAUTHENTICATED::equals))
-                        .as("login and change of a password without a user name")
-                        .hasSize(2));
+                        .as("login and change of a password without a user name, and logout without a token")
+                        .hasSize(3));
     }
 
     @Test

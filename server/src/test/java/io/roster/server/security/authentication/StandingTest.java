@@ -65,9 +65,10 @@ class StandingTest {
             if (!hasQuorum) {
                 return CompletableFuture.failedFuture(RegistryException.unavailable("no quorum"));
             }
-            accounts = accounts.after(command, 1);
-            listener.run();
-            return CompletableFuture.allOf();
+            return CompletableFuture.allOf().thenRun(() -> {
+                accounts = accounts.after(command, 1);
+                listener.run();
+            });
         }
 
         @Override
@@ -134,8 +135,23 @@ class StandingTest {
         assertThat(access.authenticator().standing(expired)).isEqualTo(Standing.REVOKED);
         assertThat(access.grants(expired)).isEmpty();
         assertThatThrownBy(() -> caller(ahead)).hasMessageContaining("was revoked");
-        assertThatThrownBy(() -> logins().renew(ahead)).hasMessageContaining("was revoked");
+        assertThatThrownBy(() -> logins().renew(ahead, "127.0.0.1")).hasMessageContaining("was revoked");
         assertThat(access.authenticator().standing(caller(logIn("ann")))).isEqualTo(Standing.CURRENT);
+    }
+
+    @Test
+    void aRevocationAfterTwentyThousandOthersHoldsAndDropsNone() {
+        String ofAnn = logIn("ann");
+        String ofBob = logIn("bob");
+        access.revoker().revokeUser("ann").join();
+        for (int i = 0; i < Revocations.LIMIT; i++) {
+            store.accounts = store.accounts().with(new Revocation("former" + i, 1, wallMs));
+        }
+
+        access.revoker().revokeUser("bob").join();
+
+        assertThatThrownBy(() -> caller(ofAnn)).hasMessageContaining("was revoked");
+        assertThatThrownBy(() -> caller(ofBob)).hasMessageContaining("was revoked");
     }
 
     @Test

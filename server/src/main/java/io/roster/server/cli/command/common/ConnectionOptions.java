@@ -87,9 +87,7 @@ public final class ConnectionOptions {
         if (server.isBlank()) {
             server = saved.server();
         }
-        Connection connection = Connection.open(addresses()
-                .flatMap(each -> address(each, saved).candidates().stream())
-                .toList());
+        Connection connection = connect(saved);
         if (user != null) {
             knownPassword = knownPassword == null ? password(user) : knownPassword;
             connection.logIn(user, knownPassword);
@@ -101,6 +99,19 @@ public final class ConnectionOptions {
                     .strip());
         }
         return connection;
+    }
+
+    /** Connects to the servers of a saved login, whatever the variables say. Calls have no token. */
+    public static Connection openSaved(SavedLogin saved) {
+        ConnectionOptions options = new ConnectionOptions();
+        options.server = saved.server();
+        return options.connect(saved);
+    }
+
+    private Connection connect(SavedLogin saved) {
+        return Connection.open(addresses()
+                .flatMap(each -> address(each, saved).candidates().stream())
+                .toList());
     }
 
     /** No other server gets the saved token. Nor does it go with another certificate, whose subject it would replace. */

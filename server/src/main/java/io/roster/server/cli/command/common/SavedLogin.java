@@ -30,7 +30,8 @@ public record SavedLogin(String server, String authorities, String certificate, 
                 .resolve("roster/login");
     }
 
-    static SavedLogin read() {
+    /** Reads the file; throws a {@link CommandException} if it is unreadable. */
+    public static SavedLogin read() {
         Properties saved = new Properties();
         try {
             if (Files.exists(file())) {

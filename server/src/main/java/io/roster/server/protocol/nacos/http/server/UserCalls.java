@@ -3,7 +3,6 @@
 package io.roster.server.protocol.nacos.http.server;
 
 import io.roster.server.admin.access.AccessOperations;
-import io.roster.server.admin.access.CredentialWarnings;
 import io.roster.server.admin.api.Sentences;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
@@ -43,12 +42,10 @@ final class UserCalls {
 
     private final AccessControl access;
     private final AccessOperations operations;
-    private final CredentialWarnings warnings;
 
     UserCalls(AccessControl access, AccessOperations operations) {
         this.access = access;
         this.operations = operations;
-        this.warnings = operations.warnings();
     }
 
     /** A user; the password is never shown. */
@@ -127,14 +124,12 @@ final class UserCalls {
                 "update user ok!",
                 isOwn
                         ? operations.setOwnPassword(exchange.caller(), exchange.action(), password)
-                        : operations
-                                .change(
-                                        exchange.caller(),
-                                        exchange.action(),
-                                        name,
-                                        editor -> editor.setPassword(name, password))
-                                .thenApply(
-                                        unreached -> warnings.ofPassword(name, warnings.ofAccount(name, unreached))));
+                        : operations.replacePassword(
+                                exchange.caller(),
+                                exchange.action(),
+                                name,
+                                List.of(),
+                                editor -> editor.setPassword(name, password)));
     }
 
     void deleteUser(Exchange exchange) {
@@ -142,13 +137,8 @@ final class UserCalls {
         answer(
                 exchange,
                 "delete user ok!",
-                operations
-                        .change(
-                                exchange.caller(),
-                                exchange.action(),
-                                name,
-                                ifPresent(editor -> editor.deleteUser(name)))
-                        .thenApply(unreached -> warnings.ofAccount(name, unreached)));
+                operations.remove(
+                        exchange.caller(), exchange.action(), name, ifPresent(editor -> editor.deleteUser(name))));
     }
 
     /** Nacos creates its first administrator with this call. Here the users file has the first one. */
