@@ -57,6 +57,7 @@ public final class ConfigDelivery {
     private final ListeningClients listeningClients;
     private final ReturningListeners returning;
     private final AccessControl access;
+    private final SealedVersions sealed;
     private final Lane decryptions;
     private final Lane notifications;
 
@@ -79,6 +80,7 @@ public final class ConfigDelivery {
         this.listeningClients = listeningClients;
         this.returning = returning;
         this.access = access;
+        this.sealed = new SealedVersions(store, contentReads, workers);
         this.decryptions = workers.open(DECRYPTIONS);
         this.notifications = workers.open(NOTIFICATIONS);
         this.decrypted = new DecryptedContents(keys, contentReads::read);
@@ -108,12 +110,39 @@ public final class ConfigDelivery {
 
     /** Whether the caller gets the sealed values of this entry decrypted. The namespace that stores it decides. */
     public boolean decryptsFor(Caller caller, @Nullable ConfigEntry entry) {
+        return entry != null && hasGrant(caller, entry.key());
+    }
+
+    private boolean hasGrant(Caller caller, ConfigKey stored) {
         for (Grant grant : secretGrants(caller)) {
-            if (entry != null && grant.coversSecrets(entry.key().namespace(), ConfigPermissions.name(entry.key()))) {
+            if (grant.coversSecrets(stored.namespace(), ConfigPermissions.name(stored))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether a sealed value in this stored configuration would be denied to the caller. */
+    public boolean lacksGrant(Caller caller, ConfigKey stored) {
+        return checksGrants() && !hasGrant(caller, stored);
+    }
+
+    /** Whether grants decide what clients get. Without authentication, all get what is stored. */
+    public boolean checksGrants() {
+        return access.isOn();
+    }
+
+    /**
+     * Whether a version is denied to clients without the grant, because it has a sealed value outside comments. It takes
+     * no caller: a second look at the grants could find a new one, and let the ciphertext pass. Usually complete at
+     * once. Fails if the content cannot be read.
+     */
+    public CompletableFuture<Boolean> needsGrant(ResolvedConfig wanted) {
+        ConfigEntry entry = wanted.entry();
+        ConfigVersion version = wanted.version();
+        return entry != null && version != null && checksGrants()
+                ? sealed.isSealed(entry.key(), version)
+                : CompletableFuture.completedFuture(false);
     }
 
     /** Whether a client may have plain text, perhaps from another member or from a grant that it has lost. */

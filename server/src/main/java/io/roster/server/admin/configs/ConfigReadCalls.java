@@ -84,8 +84,19 @@ public record ConfigReadCalls(
             return delivery.readInTurn(caller, wanted, GET)
                     .thenApply(content -> ConfigEncoder.delivered(key, version, content));
         }
+        CompletableFuture<Boolean> denial = request.getDecrypt() && !decrypts
+                ? delivery.needsGrant(wanted)
+                : CompletableFuture.completedFuture(false);
         // A caller that was revoked meanwhile has no grants, and must not get the ciphertext.
         permissions.authorize(caller, Role.READ, key, GET);
+        return denial.thenCompose(isDenied -> readStored(request, key, wanted, decrypts)
+                .thenApply(stored ->
+                        stored.toBuilder().setLacksSecretsGrant(isDenied).build()));
+    }
+
+    private CompletableFuture<Configuration> readStored(
+            GetConfigRequest request, ConfigKey key, ResolvedConfig wanted, boolean decrypts) {
+        ConfigVersion version = Objects.requireNonNull(wanted.version());
         String source = Objects.requireNonNull(wanted.entry()).key().namespace();
         return contentReads.contentInTurn(version).thenApply(content -> {
             if (decrypts && SecretChecks.hasSealedValue(content)) {

@@ -36,7 +36,7 @@ record WatchContents(
         if (version == null) {
             return removal(key, wanted.entry());
         }
-        return fitsInEvent(version.digest().length()) || secrets.decrypts(wanted)
+        return fitsInEvent(version.digest().length()) || secrets.dependsOnGrant()
                 ? null
                 : ConfigEncoder.version(key, version).build();
     }
@@ -45,7 +45,10 @@ record WatchContents(
     CompletableFuture<Configuration> read(ConfigKey key, ResolvedConfig wanted) {
         ConfigVersion version = Objects.requireNonNull(wanted.version());
         if (!secrets.decrypts(wanted)) {
-            return contentReads.content(version).thenApply(content -> ConfigEncoder.version(key, version, content));
+            return secrets.isDenied(wanted)
+                    .thenCompose(isDenied -> readStored(key, version)
+                            .thenApply(stored -> stored.setLacksSecretsGrant(isDenied)
+                                    .build()));
         }
         return delivery.readInTurn(caller, wanted, ConfigWatchStream.WATCH).thenApply(content -> {
             Configuration config = ConfigEncoder.delivered(key, version, content);
@@ -53,6 +56,15 @@ record WatchContents(
                     ? config.toBuilder().clearContent().build()
                     : config;
         });
+    }
+
+    private CompletableFuture<Configuration.Builder> readStored(ConfigKey key, ConfigVersion version) {
+        if (!fitsInEvent(version.digest().length())) {
+            return CompletableFuture.completedFuture(ConfigEncoder.version(key, version));
+        }
+        return contentReads
+                .content(version)
+                .thenApply(content -> ConfigEncoder.version(key, version, content).toBuilder());
     }
 
     /** The history has no removal if the key is no longer inherited, or has versions for other clients only. */

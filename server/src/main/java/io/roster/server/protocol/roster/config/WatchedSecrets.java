@@ -16,6 +16,7 @@ import io.roster.server.security.principal.Grant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,16 @@ final class WatchedSecrets {
 
     boolean decrypts(ResolvedConfig wanted) {
         return grants != null && delivery.decryptsFor(caller, wanted.entry());
+    }
+
+    /** Whether sealed values are either decrypted or denied, so that each event depends on its content. */
+    boolean dependsOnGrant() {
+        return grants != null && delivery.checksGrants();
+    }
+
+    /** For a version that is not decrypted. A caller that has not asked for decryption is denied nothing. */
+    CompletableFuture<Boolean> isDenied(ResolvedConfig wanted) {
+        return grants == null ? CompletableFuture.completedFuture(false) : delivery.needsGrant(wanted);
     }
 
     /** Whether the caller's revision says too little: its grant may have changed, or a decryption may have failed. */
