@@ -46,6 +46,7 @@ export default {
   NO_SUCH_CONTENT: '配置 {0} 的历史记录中没有修订号 {1} 的内容',
   NO_SUCH_GRAY: '配置 {0} 没有灰度版本 {1}',
   TOO_LARGE_DECRYPTED: '配置 {0} 解密后将超过 {1} 字节，因为含有加密值的字符串会在转义后下发；请将加密值单独放在一个字符串中',
+  SECRETS_GRANT_MISSING: '权限不足：配置 {1} 包含密封值，而 {0} 没有它的 secrets 授权；请联系管理员在命名空间 {2} 的授权中添加 "secrets": true',
   NOT_DECRYPTABLE: '配置 {0} 无法解密：{1}',
   COUNT_QUOTA: '{0} 已有 {1} 个配置，配额为 {2} 个；请删除一部分，或调高配额',
   SIZE_QUOTA: '{0} 的内容有 {1} 字节，但 {3} 的配额只允许 {2} 字节；请缩减内容，或调高配额',

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param gray the gray version that it should have; empty for the one of all clients
  * @param isCurrent whether it has received the version that it should have
  * @param isAbsent whether it is between two long polls, or two watches
- * @param isWithoutSecrets whether it gets sealed values as ciphertext
+ * @param isWithoutSecrets whether sealed values are not decrypted for it
  */
 public record ListeningClient(
         ConfigClient client,
@@ -73,6 +73,12 @@ public record ListeningClient(
 
     public ListeningClient withSecrets(boolean areDecrypted) {
         return new ListeningClient(client, port, session, delivery, md5, gray, isCurrent, isAbsent, !areDecrypted);
+    }
+
+    /** This client as if it had received a version and rejected it. */
+    public ListeningClient rejecting(long revision, String reason) {
+        Delivery report = Delivery.reported(revision, reason);
+        return new ListeningClient(client, port, session, report, md5, gray, true, isAbsent, isWithoutSecrets);
     }
 
     public ClientHosts hosts() {

@@ -77,6 +77,11 @@ public final class ListeningClients implements ConfigListener {
         /** Keys or grants for secrets have changed, so the client may be due another content of the same version. */
         default void onSecretsChanged() {}
 
+        /** Whether a sealed value in this stored configuration would be denied to the client, and it would not ignore that. */
+        default boolean lacksSecretsGrant(ConfigKey stored) {
+            return false;
+        }
+
         /** Whether the client is between two long polls. */
         default boolean isAbsent() {
             return false;
@@ -196,10 +201,21 @@ public final class ListeningClients implements ConfigListener {
 
     /** The clients that listen to a configuration. An absent one is left out if an equal one is present. */
     public List<ListeningClient> of(ConfigKey key) {
+        return of(key, any -> true);
+    }
+
+    /** Those of them for which {@link Waiter#lacksSecretsGrant} holds. The stored configuration may be an ancestor. */
+    public List<ListeningClient> withoutSecretsGrant(ConfigKey key, ConfigKey stored) {
+        return of(key, client -> client.lacksSecretsGrant(stored));
+    }
+
+    private List<ListeningClient> of(ConfigKey key, Predicate<Waiter> isIncluded) {
         List<ListeningClient> all = new ArrayList<>();
-        forEach(
-                key,
-                (client, md5) -> Optional.ofNullable(client.describe(key, md5)).ifPresent(all::add));
+        forEach(key, (client, md5) -> {
+            if (isIncluded.test(client)) {
+                Optional.ofNullable(client.describe(key, md5)).ifPresent(all::add);
+            }
+        });
         return all.stream().filter(ListeningClient.notReplacedIn(all.stream())).toList();
     }
 

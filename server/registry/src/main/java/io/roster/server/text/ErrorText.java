@@ -51,6 +51,8 @@ public enum ErrorText implements Template {
     NO_SUCH_GRAY("configuration {0} has no gray version {1}"),
     TOO_LARGE_DECRYPTED(
             "configuration {0} would have more than {1} bytes after decryption, because a string that contains a sealed value is delivered with escape sequences; put the sealed value into a string of its own"),
+    SECRETS_GRANT_MISSING(
+            "permission denied: {0} does not have the secrets grant for configuration {1}, which has sealed values; ask an operator to add \"secrets\": true to a grant for namespace {2}"),
     NOT_DECRYPTABLE("configuration {0} cannot be decrypted: {1}"),
     COUNT_QUOTA(
             "{0} would exceed its quota of configurations (it has {1}, and the quota is {2}); delete some, or raise the quota"),

@@ -9,6 +9,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentStore;
+import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.config.ReturningListeners;
@@ -21,6 +22,8 @@ import io.roster.server.security.authentication.OpenCalls;
 import io.roster.server.security.authentication.Standing;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Grant;
+import io.roster.server.security.principal.Principal;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
@@ -34,14 +37,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which content and MD5 a client gets, on every protocol: plain text with the secrets grant, else what is
- * stored. The MD5 of a plain text would let others test guesses, so the rest of the server sees only stored ones.
- * Callers are authorized to read already. Thread: any; no method blocks.
+ * Decides which content and MD5 a client gets, on every protocol. A version with sealed values is decrypted for clients
+ * with the secrets grant, and denied to the others. The MD5 of a plain text would let others test guesses, so the rest
+ * of the server sees only stored ones. Callers are authorized to read already. Thread: any; no method blocks.
  */
 public final class ConfigDelivery {
 
     /** Replaces an MD5 that may be that of a plain text. It equals none. */
     static final String UNKNOWN_MD5 = "?";
+
+    /** Shown for a listener that cannot report it itself. */
+    private static final String DENIAL = "permission denied: the user does not have the secrets grant";
 
     /** Many clients may ask at once, and a read that waits holds no content. */
     private static final Purpose DECRYPTIONS = new Purpose("secret-decryptions", "reads", 1, 10_000);
@@ -145,28 +151,64 @@ public final class ConfigDelivery {
                 : CompletableFuture.completedFuture(false);
     }
 
+    /** Whether it is known by now that the caller is denied a version. */
+    public boolean isDenied(Caller caller, ResolvedConfig wanted) {
+        ConfigEntry entry = wanted.entry();
+        return entry != null && lacksGrant(caller, entry.key()) && hasResult(needsGrant(wanted), true);
+    }
+
+    private static boolean hasResult(CompletableFuture<Boolean> future, boolean result) {
+        return future.isDone() && !future.isCompletedExceptionally() && future.join() == result;
+    }
+
+    /** Completes the description of a listener that sends no reports. A denied version counts as rejected. */
+    public ListeningClient describe(Caller caller, ResolvedConfig wanted, ListeningClient listener) {
+        ListeningClient described = listener.withSecrets(decryptsFor(caller, wanted.entry()));
+        return isDenied(caller, wanted) ? described.rejecting(wanted.revision(), DENIAL) : described;
+    }
+
     /** Whether a client may have plain text, perhaps from another member or from a grant that it has lost. */
     public boolean mayHavePlainText(Caller caller) {
         return !keys().isEmpty() || !secretGrants(caller).isEmpty();
     }
 
     /**
-     * The content of a version that exists. Fails with FAILED_PRECONDITION if it should be decrypted and cannot be, and with
-     * UNAUTHENTICATED if it holds a secret and the caller's credential is not current.
+     * The content of a version that exists. If it has sealed values, this fails with PERMISSION_DENIED without the grant,
+     * with FAILED_PRECONDITION if they cannot be decrypted, and with UNAUTHENTICATED if the caller's credential is not
+     * current.
      *
      * @param action the request, for the audit log
      */
     public CompletableFuture<DeliveredContent> read(Caller caller, ResolvedConfig wanted, String action) {
         ConfigVersion version = Objects.requireNonNull(wanted.version());
         ConfigKey stored = Objects.requireNonNull(wanted.entry()).key();
-        if (!decryptsFor(caller, wanted.entry()) || wanted.md5().equals(decrypted.md5(stored, version))) {
-            // A caller that was revoked since its authorization has no grants, and must not get the ciphertext.
-            return access.authenticator().standing(caller) == Standing.REVOKED
-                    ? CompletableFuture.failedFuture(OpenCalls.revoked())
-                    : contentReads.content(version).thenApply(bytes -> DeliveredContent.stored(version, bytes));
+        if (!hasGrant(caller, stored)) {
+            // A caller that was revoked since its authorization has no grants, and must log in again.
+            if (access.authenticator().standing(caller) == Standing.REVOKED) {
+                return CompletableFuture.failedFuture(OpenCalls.revoked());
+            }
+            return needsGrant(wanted)
+                    .thenCompose(isDenied -> isDenied
+                            ? CompletableFuture.failedFuture(deny(caller, action, stored))
+                            : readStored(version));
+        }
+        if (wanted.md5().equals(decrypted.md5(stored, version))) {
+            return readStored(version);
         }
         contentReads.countRead();
         return decryptions.submit(() -> decrypt(caller, action, stored, version));
+    }
+
+    private CompletableFuture<DeliveredContent> readStored(ConfigVersion version) {
+        return contentReads.content(version).thenApply(bytes -> DeliveredContent.stored(version, bytes));
+    }
+
+    private RegistryException deny(Caller caller, String action, ConfigKey stored) {
+        String user = Principal.displayName(caller.principal().name());
+        access.audit().refused(caller, action, "configuration " + stored, user + " does not have the secrets grant");
+        return RegistryException.of(
+                RegistryException.Code.PERMISSION_DENIED,
+                ErrorText.SECRETS_GRANT_MISSING.of(user, stored, stored.namespace()));
     }
 
     /** The same for a response that does not copy the content on the heap. A large one is read in its turn. */
@@ -219,12 +261,15 @@ public final class ConfigDelivery {
 
     /** Whether {@link #read} has failed because of the caller's credential. */
     public static boolean isWithheld(@Nullable Throwable failure) {
-        return failure != null
-                && Futures.cause(failure) instanceof RegistryException rejection
-                && rejection.code() == RegistryException.Code.UNAUTHENTICATED;
+        return hasCode(failure, RegistryException.Code.UNAUTHENTICATED);
     }
 
-    /** Whether {@link #read} would fail so, for a version of which {@link #mustRead} has just been true. */
+    /** Whether {@link #read} has failed because the caller lacks the grant. */
+    public static boolean isDenial(@Nullable Throwable failure) {
+        return hasCode(failure, RegistryException.Code.PERMISSION_DENIED);
+    }
+
+    /** Whether {@link #isWithheld} would hold for a read of a version of which {@link #mustRead} has just been true. */
     public boolean withholds(Caller caller, ResolvedConfig wanted) {
         ConfigEntry entry = wanted.entry();
         ConfigVersion version = wanted.version();
@@ -237,16 +282,20 @@ public final class ConfigDelivery {
 
     /** Whether {@link #read} has failed because of a sealed value. */
     public static boolean isUndecryptable(@Nullable Throwable failure) {
+        return hasCode(failure, RegistryException.Code.FAILED_PRECONDITION);
+    }
+
+    private static boolean hasCode(@Nullable Throwable failure, RegistryException.Code code) {
         return failure != null
                 && Futures.cause(failure) instanceof RegistryException rejection
-                && rejection.code() == RegistryException.Code.FAILED_PRECONDITION;
+                && rejection.code() == code;
     }
 
     /**
      * Whether a listener with this MD5 must read again. Never while its read would fail: it would repeat it at once.
      *
      * @param mark when the listener has named the MD5; see {@link io.roster.server.config.ReturningListeners#mark}
-     * @param compareAgain runs on any thread if the result was false only because the content was not decrypted yet, or
+     * @param compareAgain runs on any thread if the result was false only because the content was not examined yet, or
      *     because this server was not current
      */
     public boolean mustRead(Caller caller, ResolvedConfig wanted, String md5, long mark, Runnable compareAgain) {
@@ -254,7 +303,7 @@ public final class ConfigDelivery {
         ConfigVersion version = wanted.version();
         DecryptedContents known = decrypted;
         if (entry == null || !decryptsFor(caller, entry)) {
-            return returning.mustRead(wanted, md5, mark, compareAgain);
+            return returning.mustRead(wanted, md5, mark, compareAgain) && isReadableWithoutGrant(wanted, compareAgain);
         }
         if (version != null && known.md5(entry.key(), version) == null) {
             known.findMd5(entry.key(), version, decryptions, compareAgain);
@@ -262,6 +311,16 @@ public final class ConfigDelivery {
         }
         return returning.mustRead(
                 wanted, storedMd5(wanted, md5, each -> known.md5(entry.key(), each)), mark, compareAgain);
+    }
+
+    private boolean isReadableWithoutGrant(ResolvedConfig wanted, Runnable compareAgain) {
+        CompletableFuture<Boolean> needsGrant = needsGrant(wanted);
+        if (needsGrant.isDone()) {
+            // If the lane is full, the listener is compared at its next check.
+            return hasResult(needsGrant, false);
+        }
+        var unused = needsGrant.thenRun(compareAgain);
+        return false;
     }
 
     /** The stored MD5 of the version that a client names by the MD5 of what it has received. Safe to show. */

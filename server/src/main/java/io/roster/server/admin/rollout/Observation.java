@@ -31,7 +31,7 @@ public record Observation(
      * A client that listens.
      *
      * @param isEligible false if a gray version or one of its own namespace takes precedence over the rollout
-     * @param isWithoutSecrets whether it gets sealed values as ciphertext
+     * @param isWithoutSecrets whether sealed values are not decrypted for it
      */
     public record Listener(
             ListenerIdentity client,

@@ -113,7 +113,7 @@ final class ConfigListening implements ListeningClients.Waiter {
 
         /** Whether the client knows that it must read the configuration again. */
         private boolean knowsOfChange;
-        /** Whether the client keeps a content that this server may be missing or has not decrypted. Compared each second. */
+        /** Whether the client keeps a content that this server may be missing or cannot replace. Compared each second. */
         private boolean isUnconfirmed;
 
         /** Whether it is unconfirmed, and this server was not known to be current at the comparison. */
@@ -261,7 +261,7 @@ final class ConfigListening implements ListeningClients.Waiter {
         if (!response.isEmpty()) {
             others.forEach((key, listener) -> {
                 // For the others, a read would fail, or delete content that only the client has.
-                if (!listener.isUnconfirmed && listener.tooLongMd5.isEmpty() && !isWithheld(key)) {
+                if (!listener.isUnconfirmed && listener.tooLongMd5.isEmpty() && !isWithheld(key) && !isDenied(key)) {
                     listener.knowsOfChange = true;
                     response.add(listener.name);
                 }
@@ -290,6 +290,10 @@ final class ConfigListening implements ListeningClients.Waiter {
 
     private boolean isWithheld(ConfigKey key) {
         return parts.delivery().withholds(caller, parts.store().configs().resolve(key, client));
+    }
+
+    private boolean isDenied(ConfigKey key) {
+        return parts.delivery().isDenied(caller, parts.store().configs().resolve(key, client));
     }
 
     /** The client has a new token, so it can read the secrets that were withheld. */
@@ -388,8 +392,14 @@ final class ConfigListening implements ListeningClients.Waiter {
     public ListeningClient describe(ConfigKey key, String md5) {
         ResolvedConfig wanted = parts.store().configs().resolve(key, client);
         String stored = parts.delivery().storedMd5(caller, wanted, md5);
-        return ListeningClient.of(client, port, Objects.requireNonNull(session), wanted, stored, false)
-                .withSecrets(parts.delivery().decryptsFor(caller, wanted.entry()));
+        ListeningClient listener =
+                ListeningClient.of(client, port, Objects.requireNonNull(session), wanted, stored, false);
+        return parts.delivery().describe(caller, wanted, listener);
+    }
+
+    @Override
+    public boolean lacksSecretsGrant(ConfigKey stored) {
+        return parts.delivery().lacksGrant(caller, stored);
     }
 
     @Override

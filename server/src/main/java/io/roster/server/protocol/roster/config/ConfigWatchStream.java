@@ -141,7 +141,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         listener.identify(caller, wanted);
         ConfigClient client = listener.client();
         if (wanted.getDecrypt()) {
-            secrets.enable();
+            secrets.enable(wanted.getIgnoresCiphertext());
         }
         memory.add(Budget.bytes(client.labels())
                 + 2L * client.process().length()
@@ -262,6 +262,11 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     @Override
     public ListeningClient describe(ConfigKey key, String md5) {
         return listener.describe(key);
+    }
+
+    @Override
+    public boolean lacksSecretsGrant(ConfigKey stored) {
+        return secrets.lacksGrant(stored);
     }
 
     @Override
@@ -386,6 +391,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             changed.add(key);
         } else if (ConfigDelivery.isWithheld(failure)) {
             onWithheld(key, failure);
+        } else if (ConfigDelivery.isDenial(failure)) {
+            refuse(WatchedSecrets.grantChanged());
         } else if (ConfigDelivery.isUndecryptable(failure)) {
             send(secrets.onFailure(key, failure));
         } else {

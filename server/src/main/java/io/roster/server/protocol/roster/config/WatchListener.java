@@ -78,7 +78,7 @@ final class WatchListener {
                 && (inRollout == null ? progress.wasSent(key, wanted) : inRollout == wanted.revision());
         long has = isCurrent ? wanted.revision() : Objects.requireNonNullElse(inRollout, 0L);
         String session = client.process().isEmpty() ? peer.address() : client.process();
-        return new ListeningClient(
+        ListeningClient listener = new ListeningClient(
                 client,
                 peer.port(),
                 new ListenerSession(session, openedAtMs, isResumed),
@@ -88,6 +88,8 @@ final class WatchListener {
                 isCurrent,
                 false,
                 !secrets.decrypts(wanted));
+        // A report is believed: the starter of 0.9 ignores ciphertext without announcing it.
+        return watchId == 0 ? secrets.describeUnreported(wanted, listener) : listener;
     }
 
     /** The configurations whose last sent version the caller has rejected. */

@@ -8,6 +8,7 @@ import io.roster.server.admin.configs.ConfigDelivery;
 import io.roster.server.admin.configs.ConfigEncoder;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.Delivery;
+import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ResolvedConfig;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
@@ -32,12 +33,16 @@ final class WatchedSecrets {
     /** The caller's grants for secrets at the start; null unless it has asked for decryption. */
     private volatile @Nullable List<Grant> grants;
 
+    /** Whether the application uses a version although it is denied. */
+    private volatile boolean ignoresCiphertext;
+
     WatchedSecrets(ConfigDelivery delivery, Caller caller) {
         this.delivery = delivery;
         this.caller = caller;
     }
 
-    void enable() {
+    void enable(boolean ignoresCiphertext) {
+        this.ignoresCiphertext = ignoresCiphertext;
         grants = delivery.secretGrants(caller);
     }
 
@@ -55,6 +60,20 @@ final class WatchedSecrets {
         return grants == null ? CompletableFuture.completedFuture(false) : delivery.needsGrant(wanted);
     }
 
+    /** Whether the caller wants the plain text of a stored configuration, and would not get it. */
+    boolean lacksGrant(ConfigKey stored) {
+        return needsPlainText() && delivery.lacksGrant(caller, stored);
+    }
+
+    /** See {@link ConfigDelivery#describe}. */
+    ListeningClient describeUnreported(ResolvedConfig wanted, ListeningClient listener) {
+        return needsPlainText() ? delivery.describe(caller, wanted, listener) : listener;
+    }
+
+    private boolean needsPlainText() {
+        return grants != null && !ignoresCiphertext;
+    }
+
     /** Whether the caller's revision says too little: its grant may have changed, or a decryption may have failed. */
     boolean needsEverything() {
         return grants != null && delivery.mayHavePlainText(caller);
@@ -63,8 +82,12 @@ final class WatchedSecrets {
     /** Throws UNAVAILABLE if the caller is due other contents than it was sent. */
     void checkGrants() {
         if (grants != null && !delivery.secretGrants(caller).equals(grants)) {
-            throw RegistryException.unavailable("the grant for secrets has changed; watch again");
+            throw grantChanged();
         }
+    }
+
+    static RegistryException grantChanged() {
+        return RegistryException.unavailable("the grant for secrets has changed; watch again");
     }
 
     /**

@@ -225,6 +225,11 @@ public final class ConfigPolls {
         }
 
         @Override
+        public boolean lacksSecretsGrant(ConfigKey stored) {
+            return delivery.lacksGrant(caller, stored);
+        }
+
+        @Override
         public String protocol() {
             return "http";
         }
@@ -249,8 +254,8 @@ public final class ConfigPolls {
             ListenerSession session = new ListenerSession("", readMs == null ? 0 : readMs, readMs == null);
             ResolvedConfig wanted = store.configs().resolve(key, client);
             String stored = delivery.storedMd5(caller, wanted, md5);
-            return ListeningClient.of(client, 0, session, wanted, stored, isAbsent())
-                    .withSecrets(delivery.decryptsFor(caller, wanted.entry()));
+            return delivery.describe(
+                    caller, wanted, ListeningClient.of(client, 0, session, wanted, stored, isAbsent()));
         }
     }
 

@@ -172,6 +172,8 @@ final class NacosConfigCalls {
             if (ConfigDelivery.isUndecryptable(failure)) {
                 String reason = String.valueOf(Futures.cause(failure).getMessage());
                 exchange.answerAfter(REFUSAL_MS, held -> held.fail(NacosError.of(500, ErrorCode.SERVER, reason)));
+            } else if (ConfigDelivery.isDenial(failure)) {
+                exchange.answerAfter(REFUSAL_MS, held -> Futures.rethrow(failure));
             } else {
                 exchange.answerDirectly(read, respond);
             }
@@ -371,7 +373,7 @@ final class NacosConfigCalls {
         ConfigClient client = client(exchange);
         StringBuilder changed = new StringBuilder();
         listened.forEach((key, each) -> {
-            // A content that is not decrypted yet is compared while this poll is held, or by the next one.
+            // A content that is not examined yet is compared while this poll is held, or by the next one.
             if (polls.mustRead(exchange.caller(), store.configs().resolve(key, client), each.md5(), mark, () -> {})) {
                 changed.append(each.answer());
             }
