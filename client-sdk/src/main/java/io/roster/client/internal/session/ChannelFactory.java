@@ -26,7 +26,7 @@ public interface ChannelFactory {
 
     /** Opens TCP channels with credentials. Callbacks run on network threads, because all they do is post to the loop. */
     static ChannelFactory secured(ChannelCredentials credentials) {
-        return address -> HostResolver.channelTo(address.host(), address.port(), credentials)
+        return address -> FrameLogs.hide(HostResolver.channelTo(address.host(), address.port(), credentials))
                 .directExecutor()
                 .disableRetry()
                 // The clients of a name with several addresses spread over them.

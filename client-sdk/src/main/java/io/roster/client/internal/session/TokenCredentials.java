@@ -5,12 +5,14 @@ package io.roster.client.internal.session;
 import io.grpc.CallCredentials;
 import io.grpc.Metadata;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Adds the current access token to each call. The loop sets the token; gRPC reads it on any thread. */
 final class TokenCredentials extends CallCredentials {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private final @Nullable TokenFile file;
     private volatile @Nullable String token;
@@ -37,7 +39,8 @@ final class TokenCredentials extends CallCredentials {
     private static Metadata headers(@Nullable String current) {
         Metadata headers = new Metadata();
         if (current != null) {
-            headers.put(AUTHORIZATION, "Bearer " + current);
+            // gRPC would log a header with a control character, such as the line break at the end of a file.
+            headers.put(AUTHORIZATION, "Bearer " + CONTROL.matcher(current).replaceAll(""));
         }
         return headers;
     }
