@@ -144,7 +144,7 @@ class SecretsInLogTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);
             socket.getOutputStream()
-                    .write(("POST /nacos/v1/auth/login HTTP/1.1\r\n"
+                    .write(("POST /nacos/v1/auth/login?accessToken=" + token.secret() + " HTTP/1.1\r\n"
                                     + "Host: localhost\r\n"
                                     + "Connection: close\r\n"
                                     + "Authorization: Bearer "

@@ -112,6 +112,11 @@ public record ServerAddress(
     }
 
     HttpChannel overHttp() {
+        // At FINE, the JDK logs each request with its token. Without this file it logs nothing, and the start is
+        // faster.
+        if (System.getProperty("java.util.logging.config.file") != null) {
+            Logging.startForCommand();
+        }
         if (trust == null) {
             return new HttpChannel(hostPort + path, null);
         }
