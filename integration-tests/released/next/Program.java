@@ -1,5 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
+import io.roster.client.CiphertextPolicy;
 import io.roster.client.Config;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
@@ -36,6 +37,7 @@ public class Program {
                 RosterClient other = RosterClient.builder()
                         .servers(args[0])
                         .heartbeats()
+                        .ciphertext(CiphertextPolicy.IGNORE)
                         .timeout(timeout)
                         .build()) {
             BlockingQueue<ServiceEvent> events = new LinkedBlockingQueue<>();

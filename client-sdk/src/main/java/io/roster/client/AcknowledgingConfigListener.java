@@ -62,6 +62,14 @@ public interface AcknowledgingConfigListener extends ConfigListener {
         default boolean holdsSecrets() {
             return false;
         }
+
+        /**
+         * Whether the content has ciphertext in place of values, because the client lacks the secrets grant. With
+         * {@link CiphertextPolicy#DENY}, no listener gets such content.
+         */
+        default boolean lacksSecretsGrant() {
+            return false;
+        }
     }
 
     /**

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.roster.client.internal.config.ConfigCache;
 import io.roster.client.internal.config.ConfigMessages;
 import io.roster.client.internal.config.ConfigSubscriptions;
+import io.roster.client.internal.config.SecretsGrant;
 import io.roster.client.internal.session.Call;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.Session;
@@ -32,6 +33,7 @@ final class ClientConfigs implements Configs, AsyncConfigs {
     private final ConfigSubscriptions subscriptions;
     private final String namespace;
     private final Map<String, String> labels;
+    private final CiphertextPolicy ciphertext;
     private final long timeoutMs;
 
     ClientConfigs(
@@ -46,6 +48,7 @@ final class ClientConfigs implements Configs, AsyncConfigs {
         this.subscriptions = subscriptions;
         this.namespace = settings.namespace();
         this.labels = settings.configLabels();
+        this.ciphertext = settings.ciphertext();
         this.timeoutMs = settings.timeoutMs();
     }
 
@@ -154,10 +157,18 @@ final class ClientConfigs implements Configs, AsyncConfigs {
 
         @Override
         protected void sendOn(Session session) {
-            request(session, ConfigGrpc.getGetMethod(), ConfigMessages.get(name, labels, session), this::onReceived);
+            request(
+                    session,
+                    ConfigGrpc.getGetMethod(),
+                    ConfigMessages.get(name, labels, session),
+                    found -> onReceived(subscriptions.marked(name, found, session)));
         }
 
         private void onReceived(Configuration version) {
+            if (isDenied(version)) {
+                fail(SecretsGrant.denial(operation()));
+                return;
+            }
             if (answer().isDone()) {
                 return;
             }
@@ -166,10 +177,14 @@ final class ClientConfigs implements Configs, AsyncConfigs {
             answer().complete(ConfigMessages.config(version));
         }
 
+        private boolean isDenied(Configuration version) {
+            return version.getLacksSecretsGrant() && ciphertext != CiphertextPolicy.IGNORE;
+        }
+
         @Override
         protected void answerFromMemory() {
             Configuration watched = subscriptions.fallback(name);
-            if (watched != null) {
+            if (watched != null && !isDenied(watched)) {
                 answer().complete(ConfigMessages.config(watched));
             }
         }

@@ -35,6 +35,7 @@ record ClientSettings(
         ClientIdentity identity,
         @Nullable Path cacheDirectory,
         boolean cachesSecrets,
+        CiphertextPolicy ciphertext,
         boolean startsOffline,
         boolean subscribesOffline,
         boolean subscribesImplicitly) {

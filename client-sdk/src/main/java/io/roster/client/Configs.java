@@ -23,6 +23,8 @@ public interface Configs {
      * has one.
      *
      * @return the configuration, or empty if it does not exist
+     * @throws RosterException PERMISSION_DENIED also if it has sealed values and the client lacks the secrets grant;
+     *     see {@link RosterClientBuilder#ciphertext}
      * @see #cacheAge
      */
     Optional<Config> get(ConfigName name);
@@ -115,6 +117,7 @@ public interface Configs {
      * this method has returned. Subscribing an equal listener again has no effect, and neither has a call that throws.
      *
      * @see RosterClientBuilder#subscribeOffline
+     * @see RosterClientBuilder#ciphertext
      */
     void subscribe(ConfigName name, ConfigListener listener);
 

@@ -92,8 +92,8 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         answers = new Answers(loop, calls);
         registrations = new Registrations(loop, calls, settings.lifetime(), random);
         subscriptions = new Subscriptions(loop, calls, cache, listeners, random, namespace);
-        configSubscriptions =
-                new ConfigSubscriptions(loop, calls, configCache, listeners, settings.configLabels(), random);
+        configSubscriptions = new ConfigSubscriptions(
+                loop, calls, configCache, listeners, settings.configLabels(), settings.ciphertext(), random);
         lookups = new Lookups(loop, calls, cache, settings.timeoutMs(), namespace);
         reads = new ServiceReads(subscriptions, lookups, settings.subscribesImplicitly());
         Heartbeats heartbeats =

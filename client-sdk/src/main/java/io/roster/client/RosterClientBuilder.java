@@ -51,6 +51,7 @@ public final class RosterClientBuilder {
     private ChannelFactory channels = ChannelFactory.PLAINTEXT;
     private @Nullable Path localCache;
     private boolean cachesSecrets;
+    private CiphertextPolicy ciphertext = CiphertextPolicy.DENY;
     private boolean startsOffline;
     private boolean subscribesOffline;
     private boolean subscribesImplicitly = true;
@@ -312,6 +313,15 @@ public final class RosterClientBuilder {
     }
 
     /**
+     * Sets what happens if a configuration has sealed values, and the client lacks the secrets grant to decrypt them.
+     * Default: {@link CiphertextPolicy#DENY}.
+     */
+    public RosterClientBuilder ciphertext(CiphertextPolicy policy) {
+        ciphertext = Objects.requireNonNull(policy, "policy");
+        return this;
+    }
+
+    /**
      * Starts the client {@linkplain RosterClient#isOffline offline}, so that it does not wait before it uses the {@link
      * #localCache}. Use it when another client has just waited for the same servers. It connects as usual.
      */
@@ -368,6 +378,7 @@ public final class RosterClientBuilder {
                 identity,
                 localCache == null ? null : localCache.resolve(cacheName()),
                 cachesSecrets,
+                ciphertext,
                 startsOffline,
                 subscribesOffline,
                 subscribesImplicitly);

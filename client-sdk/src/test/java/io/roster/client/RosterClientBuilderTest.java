@@ -35,6 +35,7 @@ final class RosterClientBuilderTest {
                         new ClientIdentity.Anonymous(),
                         null,
                         false,
+                        CiphertextPolicy.DENY,
                         false,
                         false,
                         true));
@@ -53,6 +54,7 @@ final class RosterClientBuilderTest {
                 .gracePeriod(Duration.ofMillis(750))
                 .heartbeats()
                 .cacheSecrets(true)
+                .ciphertext(CiphertextPolicy.IGNORE)
                 .startOffline()
                 .subscribeOffline()
                 .implicitSubscriptions(false)
@@ -75,6 +77,7 @@ final class RosterClientBuilderTest {
                         new ClientIdentity.Password("deployer", "hunter2"),
                         null,
                         true,
+                        CiphertextPolicy.IGNORE,
                         true,
                         true,
                         false));

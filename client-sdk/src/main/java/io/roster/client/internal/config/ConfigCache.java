@@ -60,7 +60,8 @@ public final class ConfigCache {
     /** A server has sent the configuration, or has confirmed it. */
     public void onReceived(ConfigName name, Configuration version) {
         stale.remove(name);
-        if (!ConfigMessages.isSealed(version)) {
+        // With a missing grant, a version gets here only if the application has asked for ciphertext.
+        if (!ConfigMessages.isSealed(version) || version.getLacksSecretsGrant()) {
             undecrypted.remove(name);
         } else if (undecrypted.size() < MAX_WARNINGS && undecrypted.add(name)) {
             log.warn(

@@ -53,7 +53,7 @@ final class ConfigMailbox extends Mailbox<Configuration> {
         Optional<Config> config = ConfigMessages.config(version);
         boolean isCanary = config.isPresent() && !version.getGray().isEmpty();
         Delivery before = last;
-        Delivery delivery = new Delivery(config.map(Config::content), isCanary, version.getHoldsSecrets());
+        Delivery delivery = new Delivery(config.map(Config::content), isCanary, version);
         if (before != null && before.content.equals(delivery.content)) {
             if (delivery.holdsSecrets) {
                 before.holdsSecrets = true;
@@ -89,14 +89,16 @@ final class ConfigMailbox extends Mailbox<Configuration> {
 
     private final class Delivery implements AcknowledgingConfigListener.Acknowledgement {
         private final Optional<String> content;
+        private final boolean lacksSecretsGrant;
         private volatile @Nullable Outcome outcome;
         private volatile boolean isCanary;
         private volatile boolean holdsSecrets;
 
-        Delivery(Optional<String> content, boolean isCanary, boolean holdsSecrets) {
+        Delivery(Optional<String> content, boolean isCanary, Configuration version) {
             this.content = content;
             this.isCanary = isCanary;
-            this.holdsSecrets = holdsSecrets;
+            this.holdsSecrets = version.getHoldsSecrets();
+            this.lacksSecretsGrant = version.getLacksSecretsGrant();
         }
 
         @Override
@@ -107,6 +109,11 @@ final class ConfigMailbox extends Mailbox<Configuration> {
         @Override
         public boolean holdsSecrets() {
             return holdsSecrets;
+        }
+
+        @Override
+        public boolean lacksSecretsGrant() {
+            return lacksSecretsGrant;
         }
 
         @Override

@@ -45,7 +45,8 @@ public final class ConfigMessages {
 
     /** Whether the content has a sealed value that the server has not decrypted. It may be in a comment. */
     static boolean isSealed(Configuration version) {
-        return !version.getHoldsSecrets() && version.getContent().contains("roster-sealed.v1.");
+        return version.getLacksSecretsGrant()
+                || (!version.getHoldsSecrets() && version.getContent().contains("roster-sealed.v1."));
     }
 
     /** A configuration with its content; empty if it does not exist. */

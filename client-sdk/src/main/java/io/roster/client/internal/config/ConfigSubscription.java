@@ -3,6 +3,7 @@
 package io.roster.client.internal.config;
 
 import io.grpc.Status;
+import io.roster.client.CiphertextPolicy;
 import io.roster.client.Config;
 import io.roster.client.ConfigListener;
 import io.roster.client.ConfigName;
@@ -42,6 +43,7 @@ final class ConfigSubscription {
     private final EventLoop loop;
     private final ConfigName name;
     private final Map<String, String> labels;
+    private final CiphertextPolicy ciphertext;
     private final Backoff backoff;
     private final ConfigCache cache;
     private final FallbackVersion fallback = new FallbackVersion();
@@ -50,6 +52,9 @@ final class ConfigSubscription {
 
     /** The latest version; null before it is known. */
     private @Nullable Configuration latest;
+
+    /** A later version that the listeners do not get, because the client lacks the secrets grant; else null. */
+    private @Nullable Configuration withheld;
 
     /** Whether the listeners have ever had content, so that an absence is a removal. */
     private boolean hadContent;
@@ -84,10 +89,16 @@ final class ConfigSubscription {
     private EventLoop.@Nullable Timer retry;
 
     ConfigSubscription(
-            EventLoop loop, ConfigName name, Map<String, String> labels, Backoff backoff, ConfigCache cache) {
+            EventLoop loop,
+            ConfigName name,
+            Map<String, String> labels,
+            CiphertextPolicy ciphertext,
+            Backoff backoff,
+            ConfigCache cache) {
         this.loop = loop;
         this.name = name;
         this.labels = labels;
+        this.ciphertext = ciphertext;
         this.backoff = backoff;
         this.cache = cache;
     }
@@ -98,7 +109,7 @@ final class ConfigSubscription {
             return false;
         }
         mailboxes.add(mailbox);
-        if (latest != null) {
+        if (latest != null && withheld == null) {
             mailbox.put(latest);
         }
         return true;
@@ -121,7 +132,9 @@ final class ConfigSubscription {
 
     /** Calls a function when the first content is known, with null, or when the server refuses the subscription. */
     void whenKnown(Consumer<@Nullable Rejection> done) {
-        if (latest != null) {
+        if (withheld != null) {
+            done.accept(denial());
+        } else if (latest != null) {
             done.accept(null);
         } else {
             waiting.add(done);
@@ -144,11 +157,13 @@ final class ConfigSubscription {
                 .setProcess(session.hello().getProcess())
                 .putAllLabels(labels)
                 .setDecrypt(true)
+                .setIgnoresCiphertext(ciphertext == CiphertextPolicy.IGNORE)
                 .setHandlesOutdatedLogin(renewal != null)
                 .setClientIp(session.hello().getClientIp());
-        if (latest != null) {
+        Configuration last = lastReceived();
+        if (last != null) {
             // The server's data may have been restored meanwhile.
-            request.setResyncRevision(latest.getRemoved() ? 0 : latest.getRevision());
+            request.setResyncRevision(last.getRemoved() ? 0 : last.getRevision());
         }
         stream = session.stream(
                 ConfigGrpc.getWatchMethod(),
@@ -167,6 +182,10 @@ final class ConfigSubscription {
                         onEnd(session, status, retryAfterMs);
                     }
                 });
+    }
+
+    private @Nullable Configuration lastReceived() {
+        return withheld != null ? withheld : latest;
     }
 
     private void onEvent(Session session, ConfigEvent event) {
@@ -191,8 +210,10 @@ final class ConfigSubscription {
             if (isFetching) {
                 get(session);
             } else {
-                onReceived(config);
+                onReceived(marked(config, session));
             }
+        } else if (withheld != null && !isFetching) {
+            onReceived(withheld);
         } else if (!isFetching) {
             onReceived(latest == null || isFromCache ? ConfigMessages.ABSENT : latest);
         }
@@ -241,12 +262,13 @@ final class ConfigSubscription {
 
     /** Each reconnect repeats the version. A large content is not requested again for that. */
     private Configuration withKnownContent(Configuration config) {
-        return latest != null
-                        && latest.hasContent()
+        Configuration last = lastReceived();
+        return last != null
+                        && last.hasContent()
                         && !config.hasContent()
-                        && config.getRevision() == latest.getRevision()
-                        && config.getMd5().equals(latest.getMd5())
-                ? config.toBuilder().setContent(latest.getContent()).build()
+                        && config.getRevision() == last.getRevision()
+                        && config.getMd5().equals(last.getMd5())
+                ? config.toBuilder().setContent(last.getContent()).build()
                 : config;
     }
 
@@ -262,7 +284,7 @@ final class ConfigSubscription {
                     if (opened == number && version == versions) {
                         isFetching = false;
                         revision = Math.max(revision, found.getRevision());
-                        onReceived(found);
+                        onReceived(marked(found, session));
                     }
                 },
                 (status, retryAfterMs) -> {
@@ -273,12 +295,43 @@ final class ConfigSubscription {
                 });
     }
 
+    /** See {@link SecretsGrant#marked}. */
+    Configuration marked(Configuration version, Session session) {
+        return SecretsGrant.marked(version, lastReceived(), session);
+    }
+
     private void onReceived(Configuration version) {
+        if (version.getLacksSecretsGrant() && ciphertext == CiphertextPolicy.DENY) {
+            withhold(version);
+            return;
+        }
+        withheld = null;
         isFromCache = false;
         cache.onReceived(name, version);
         publish(version);
         // Listeners are not called for a content that they have, so their last outcome holds for this version, too.
         onOutcome();
+    }
+
+    /** The stream stays open. The server sends the version again when the client has the grant. */
+    private void withhold(Configuration version) {
+        if (withheld == null || withheld.getRevision() != version.getRevision()) {
+            log.warn(
+                    "the listeners of {} do not get revision {}: {}",
+                    name,
+                    version.getRevision(),
+                    SecretsGrant.MISSING);
+        }
+        withheld = version;
+        // An earlier version may have the same secret in plain text.
+        cache.onDenied(name);
+        onDenied();
+        report(version.getRevision(), Outcome.rejected("permission denied: " + SecretsGrant.MISSING));
+        endWaiting(denial());
+    }
+
+    private Rejection denial() {
+        return new Rejection(SecretsGrant.denial("subscribe to the configuration " + name), 0);
     }
 
     /** The version for a read that no server answers; null if there is none. */
@@ -312,7 +365,7 @@ final class ConfigSubscription {
     /** Reports the latest version once a listener has rejected it, or all have applied it; then it is also saved. */
     void onOutcome() {
         Configuration version = latest;
-        if (version == null || isFromCache || isDenied) {
+        if (version == null || isFromCache || isDenied || withheld != null) {
             return;
         }
         Outcome outcome = outcome(ConfigMessages.config(version));

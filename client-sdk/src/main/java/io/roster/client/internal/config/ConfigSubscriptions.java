@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client.internal.config;
 
+import io.roster.client.CiphertextPolicy;
 import io.roster.client.ConfigListener;
 import io.roster.client.ConfigName;
 import io.roster.client.internal.loop.Backoff;
@@ -30,6 +31,7 @@ public final class ConfigSubscriptions {
     private final ConfigCache cache;
     private final Executor listeners;
     private final Map<String, String> labels;
+    private final CiphertextPolicy ciphertext;
     private final Backoff backoff;
     private final Map<ConfigName, ConfigSubscription> all = new LinkedHashMap<>();
     private @Nullable Session session;
@@ -47,12 +49,14 @@ public final class ConfigSubscriptions {
             ConfigCache cache,
             Executor listeners,
             Map<String, String> labels,
+            CiphertextPolicy ciphertext,
             RandomGenerator random) {
         this.loop = loop;
         this.calls = calls;
         this.cache = cache;
         this.listeners = listeners;
         this.labels = labels;
+        this.ciphertext = ciphertext;
         this.backoff = new Backoff(FIRST_RETRY_MS, LAST_RETRY_MS, random);
     }
 
@@ -75,6 +79,12 @@ public final class ConfigSubscriptions {
     public @Nullable Configuration fallback(ConfigName name) {
         ConfigSubscription subscription = all.get(name);
         return subscription == null ? null : subscription.fallback();
+    }
+
+    /** The result of a read, with what a subscription knows about a missing secrets grant. */
+    public Configuration marked(ConfigName name, Configuration version, Session from) {
+        ConfigSubscription subscription = all.get(name);
+        return subscription == null ? version : subscription.marked(version, from);
     }
 
     /** A server has answered a read. A watched configuration is saved only when its listeners have applied it. */
@@ -125,7 +135,7 @@ public final class ConfigSubscriptions {
         protected void begin() {
             ConfigSubscription present = all.get(name);
             ConfigSubscription subscription =
-                    present == null ? new ConfigSubscription(loop, name, labels, backoff, cache) : present;
+                    present == null ? new ConfigSubscription(loop, name, labels, ciphertext, backoff, cache) : present;
             isAdded = subscription.add(new ConfigMailbox(name, listener, listeners, loop, subscription::onOutcome));
             subscription.whenKnown(this::onKnown);
             if (present == null) {
