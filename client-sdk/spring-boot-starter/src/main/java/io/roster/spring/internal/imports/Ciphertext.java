@@ -47,20 +47,46 @@ public record Ciphertext(ConfigurableEnvironment environment, CiphertextPolicy p
      * uncover a key of another.
      */
     public void check(List<ImportedConfig> imports) {
+        check(imports, sources());
+    }
+
+    /** The same for the property sources that a refresh is about to use. They may have further imports. */
+    public void check(List<ImportedConfig> imports, List<PropertySource<?>> sources) {
         for (ImportedConfig each : imports) {
-            List<String> keys = policy == CiphertextPolicy.FAIL ? keys(each, imports) : List.of();
+            List<String> keys = isForbidden(each, policy) ? keys(each, imports, sources) : List.of();
             if (!keys.isEmpty()) {
-                throw Advice.add(
-                        new FoundException(each + " has " + describe(keys)), Advice.forCiphertext(each.name()));
+                throw denial(each, describe(keys));
             }
         }
+    }
+
+    /** For an import without an application, so that nothing knows which of its keys are used. */
+    static void checkWhole(ImportedConfig imported, CiphertextPolicy policy) {
+        if (lacksGrant(imported) && isForbidden(imported, policy)) {
+            throw denial(imported, "sealed values, and the application lacks the secrets grant to decrypt them");
+        }
+    }
+
+    private static boolean isForbidden(ImportedConfig imported, CiphertextPolicy policy) {
+        return policy == CiphertextPolicy.FAIL || (policy == CiphertextPolicy.DENY && lacksGrant(imported));
+    }
+
+    private static boolean lacksGrant(ImportedConfig imported) {
+        ImportedConfig.Delivery used = imported.inUse();
+        return used != null && used.acknowledgement().lacksSecretsGrant();
+    }
+
+    private static FoundException denial(ImportedConfig imported, String found) {
+        return Advice.add(
+                new FoundException("PERMISSION_DENIED: " + imported + " has " + found + " (\"secrets\": true)"),
+                Advice.forCiphertext(imported.name()));
     }
 
     /** Marks the imports that have ciphertext, and returns the keys that had none before. */
     Set<String> mark(List<ImportedConfig> imports) {
         Set<String> added = new TreeSet<>();
         for (ImportedConfig each : imports) {
-            List<String> keys = policy == CiphertextPolicy.IGNORE ? List.of() : keys(each, imports);
+            List<String> keys = policy == CiphertextPolicy.IGNORE ? List.of() : keys(each, imports, sources());
             if (!keys.isEmpty() && !keys.equals(each.sealedProperties())) {
                 log.warn("{} has {}. {}", each, describe(keys), Advice.forCiphertext(each.name()));
             }
@@ -78,12 +104,15 @@ public record Ciphertext(ConfigurableEnvironment environment, CiphertextPolicy p
     }
 
     /** Without comments, the documents for other profiles, and the keys that another source overrides. */
-    private List<String> keys(ImportedConfig imported, List<ImportedConfig> imports) {
-        if (inUse(imported).filter(config -> config.content().contains(PREFIX)).isEmpty()) {
+    private List<String> keys(ImportedConfig imported, List<ImportedConfig> imports, List<PropertySource<?>> sources) {
+        if (!lacksGrant(imported)
+                && inUse(imported)
+                        .filter(config -> config.content().contains(PREFIX))
+                        .isEmpty()) {
             return List.of();
         }
         Iterable<ConfigurationPropertySource> overriding =
-                ConfigurationPropertySources.from(preceding(imported).stream()
+                ConfigurationPropertySources.from(preceding(imported, sources).stream()
                         .<PropertySource<?>>map(source -> current(source, imports))
                         .toList());
         return values(imported).entrySet().stream()
@@ -115,9 +144,12 @@ public record Ciphertext(ConfigurableEnvironment environment, CiphertextPolicy p
         return Optional.ofNullable(imported.inUse()).flatMap(ImportedConfig.Delivery::config);
     }
 
+    private List<PropertySource<?>> sources() {
+        return environment.getPropertySources().stream().toList();
+    }
+
     /** None if the import is not in the environment yet, because its place is not known then. */
-    private List<PropertySource<?>> preceding(ImportedConfig imported) {
-        List<PropertySource<?>> all = environment.getPropertySources().stream().toList();
+    private static List<PropertySource<?>> preceding(ImportedConfig imported, List<PropertySource<?>> all) {
         return all.stream().anyMatch(imported::owns)
                 ? all.stream().takeWhile(source -> !imported.owns(source)).toList()
                 : List.of();

@@ -167,7 +167,10 @@ final class ConfigImport
             return load(location, location.in(location.imports));
         }
         try (ConfigImports once = new ConfigImports()) {
-            return load(location, location.in(once));
+            ImportedConfig imported = location.in(once);
+            ConfigData data = load(location, imported);
+            Ciphertext.checkWhole(imported, location.properties.config().ciphertext());
+            return data;
         }
     }
 

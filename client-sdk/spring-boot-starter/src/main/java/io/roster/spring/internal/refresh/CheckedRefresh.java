@@ -4,6 +4,7 @@ package io.roster.spring.internal.refresh;
 
 import io.roster.spring.internal.environment.LogLevels;
 import io.roster.spring.internal.environment.PropertyValues;
+import io.roster.spring.internal.imports.Ciphertext;
 import io.roster.spring.internal.imports.ConfigImports;
 import io.roster.spring.internal.imports.ImportCheck;
 import io.roster.spring.internal.imports.Startup;
@@ -96,7 +97,7 @@ public final class CheckedRefresh implements Refresher {
     }
 
     @Override
-    public void run(ConfigImports imports, PropertyValues atStart) {
+    public void run(ConfigImports imports, PropertyValues atStart, Ciphertext ciphertext) {
         if (logLevels == null) {
             // A runner may still be running.
             imports.startup().reads().stop(context.getEnvironment());
@@ -104,6 +105,7 @@ public final class CheckedRefresh implements Refresher {
         }
         LogLevels levels = logLevels;
         List<PropertySource<?>> next = NextSources.read(context, imports.startup());
+        ciphertext.check(imports.readAgain(), next);
         ImportCheck.run(Startup.environmentOf(next), imports.readAgain());
         Function<List<PropertySource<?>>, RefreshAttempt> attempts =
                 sources -> new RefreshAttempt(context, bound, imports, atStart, levels, sources);

@@ -3,6 +3,7 @@
 package io.roster.spring.internal.refresh;
 
 import io.roster.spring.internal.environment.PropertyValues;
+import io.roster.spring.internal.imports.Ciphertext;
 import io.roster.spring.internal.imports.ConfigImports;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +23,7 @@ public interface Refresher {
      *
      * @param atStart the values with which the application has started
      */
-    void run(ConfigImports imports, PropertyValues atStart);
+    void run(ConfigImports imports, PropertyValues atStart, Ciphertext ciphertext);
 
     /** The properties singletons, as they were bound. */
     List<ConfigurationPropertiesBean> beans();

@@ -129,11 +129,11 @@ public final class ConfigWatcher implements ImportWatcher, AutoCloseable {
         formerImports.forEach(ImportedConfig::expectRead);
         imported.use(next);
         try {
-            ciphertext.check(imports.all());
             if (refresh == null) {
+                ciphertext.check(imports.all());
                 next.config().ifPresent(config -> ConfigFormats.parse(imported.toString(), config));
             } else {
-                refresh.run(imports, unused.atStart());
+                refresh.run(imports, unused.atStart(), ciphertext);
             }
         } catch (RuntimeException | LinkageError | StackOverflowError unusable) {
             String reason = imports.reason(unusable);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.spring.internal.setup;
 
+import io.roster.client.CiphertextPolicy;
 import io.roster.client.RosterClient;
 import io.roster.client.RosterClientBuilder;
 import io.roster.spring.RosterConnectionDetails;
@@ -16,16 +17,25 @@ import org.springframework.boot.ssl.SslManagerBundle;
 public record ClientFactory(RosterProperties properties, String application, RosterConnectionDetails details) {
 
     public RosterClientBuilder forApplication() {
-        return builder(properties.cache().path(), details::getSslBundle);
+        return builder(properties.cache().path(), details::getSslBundle)
+                .ciphertext(
+                        switch (properties.config().ciphertext()) {
+                            case DENY, FAIL -> CiphertextPolicy.DENY;
+                            case WARN, IGNORE -> CiphertextPolicy.IGNORE;
+                        });
     }
 
     /**
-     * With its own cache: a read by the application must not save content that the import has rejected.
+     * With its own cache: a read by the application must not save content that the import has rejected. The imports
+     * check for ciphertext themselves, because only the final environment has the policy and shows which keys are used.
      *
      * @param renewed the bundle of the application's context once that exists, because only that one is reloaded
      */
     public RosterClient forImports(Supplier<@Nullable SslBundle> renewed) {
-        return builder(properties.cache().path().resolve("imports"), renewed).build();
+        boolean isIgnored = properties.config().ciphertext() == RosterProperties.CiphertextPolicy.IGNORE;
+        return builder(properties.cache().path().resolve("imports"), renewed)
+                .ciphertext(isIgnored ? CiphertextPolicy.IGNORE : CiphertextPolicy.LISTENER_DECIDES)
+                .build();
     }
 
     private RosterClientBuilder builder(Path cacheDirectory, Supplier<@Nullable SslBundle> renewed) {

@@ -104,7 +104,7 @@ public record RosterProperties(
      */
     public record Imports(
             @DefaultValue("false") boolean importProfiles,
-            @DefaultValue("warn") CiphertextPolicy ciphertext,
+            @DefaultValue("deny") CiphertextPolicy ciphertext,
             @DefaultValue("false") boolean overridePackagedFiles,
             @DefaultValue("true") boolean useFinalEnvironment,
             @DefaultValue List<String> refreshable,
@@ -112,6 +112,8 @@ public record RosterProperties(
 
     /** The values of {@code roster.config.ciphertext}. */
     public enum CiphertextPolicy {
+        /** As {@link #FAIL} if the server says that the secrets grant is missing, and otherwise as {@link #WARN}. */
+        DENY,
         /** The application uses the content, but logs a warning and reports it as rejected. */
         WARN,
         /** The start fails; a running application keeps its values. */

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.jayway.jsonpath.JsonPath;
 import io.roster.client.RosterClient;
+import io.roster.client.RosterClientBuilder;
 import io.roster.junit.RosterExtension;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
@@ -33,11 +35,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.StandardEnvironment;
 
 /** Applications with and without the grants that they need. The token of each is its name. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -61,6 +68,14 @@ class SecretsTest {
     @RegisterExtension
     static final BeforeAllCallback files = SecretsTest::secure;
 
+    @Order(3)
+    @RegisterExtension
+    static final BeforeAllCallback restore = SecretsTest::restoreWithoutUsers;
+
+    @Order(4)
+    @RegisterExtension
+    static final RosterExtension withoutUsers = new RosterExtension();
+
     private static RosterClient operator;
     private static String sealed;
 
@@ -70,15 +85,45 @@ class SecretsTest {
               {"name": "operator", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]},
               {"name": "reader", "sha256": "%s", "grants": [{"role": "read", "namespace": "public"}]},
               {"name": "stranger", "sha256": "%s", "grants": [{"role": "read", "namespace": "other"}]},
+              {"name": "late", "sha256": "%s", "grants": [{"role": "read", "namespace": "public", "secrets": false}]},
               {"name": "shop", "sha256": "%s", "grants": [
                 {"role": "write", "namespace": "public", "service": "shop"}, %s]}]}
             """.formatted(
-                        hash("operator"), hash("reader"), hash("stranger"), hash("shop"), GRANT.formatted("db.yaml"));
+                        hash("operator"),
+                        hash("reader"),
+                        hash("stranger"),
+                        hash("late"),
+                        hash("shop"),
+                        GRANT.formatted("db.yaml"));
         roster.with("users", Files.writeString(folder.resolve("users.json"), users))
                 .with(
                         "secret-keys",
                         Files.writeString(
                                 folder.resolve("keys"), Base64.getEncoder().encodeToString(digest("key"))));
+    }
+
+    /** A server without users accepts no sealed value, so it gets the data of one that had users. */
+    private static void restoreWithoutUsers(ExtensionContext context) throws Exception {
+        Path data = folder.resolve("restored");
+        RosterExtension former = new RosterExtension()
+                .with("data-dir", data)
+                .with("users", folder.resolve("users.json"))
+                .with("secret-keys", folder.resolve("keys"));
+        former.beforeAll(context);
+        try (RosterClient client = client(former).token(token("operator")).build()) {
+            client.configs().publish("open.yaml", "db.password: " + seal("hunter2"));
+        } finally {
+            former.afterAll(context);
+        }
+        withoutUsers.with("data-dir", data);
+    }
+
+    private static RosterClientBuilder client(RosterExtension server) {
+        return RosterClient.builder().servers(server.address()).timeout(PATIENCE);
+    }
+
+    private static String seal(String value) throws Exception {
+        return JsonPath.read(call("Secrets/Seal", "{'prefix': '*', 'value': '" + value + "'}"), "$.sealed");
     }
 
     private static String token(String name) {
@@ -95,13 +140,10 @@ class SecretsTest {
 
     @BeforeAll
     static void connect() throws Exception {
-        operator = RosterClient.builder()
-                .servers(roster.address())
-                .token(token("operator"))
-                .timeout(PATIENCE)
-                .build();
+        operator = client(roster).token(token("operator")).build();
+        operator.configs().publish("empty.yaml", "{}");
         operator.configs().publish("broken.yaml", "a: [1");
-        sealed = JsonPath.read(call("Secrets/Seal", "{'prefix': '*', 'value': 'hunter2'}"), "$.sealed");
+        sealed = seal("hunter2");
         operator.configs().publish("db.yaml", "db.password: " + sealed);
     }
 
@@ -115,7 +157,8 @@ class SecretsTest {
     void ciphertextIsLoggedAndReportedUntilItIsGone(boolean refreshes, CapturedOutput output) {
         String name = "warn-" + refreshes + ".yaml";
         operator.configs().publish(name, "db.url: jdbc:x?password=" + sealed);
-        try (var context = start("reader", name, "--spring.cloud.refresh.enabled=" + refreshes)) {
+        try (var context = start(
+                "reader", name, "--roster.config.ciphertext=warn", "--spring.cloud.refresh.enabled=" + refreshes)) {
             assertThat(context.getEnvironment().getProperty("db.url")).endsWith(sealed);
             assertThat(output).contains("has ciphertext in db.url", GRANT.formatted(name));
             awaitReport(name, "REJECTED", "ciphertext in db.url", "secrets grant");
@@ -143,10 +186,12 @@ class SecretsTest {
         }
     }
 
-    @Test
-    void anApplicationThatMustFailNeverGetsCiphertext(CapturedOutput output) {
-        String strict = "--roster.config.ciphertext=fail";
-        assertThatThrownBy(() -> start("reader", "db.yaml", strict)).hasMessageContaining("ciphertext in db.password");
+    @ParameterizedTest
+    @ValueSource(strings = {"", "fail"})
+    void anApplicationWithoutTheGrantNeverGetsCiphertext(String policy, CapturedOutput output) {
+        String strict = "--roster.config.ciphertext=" + policy;
+        assertThatThrownBy(() -> start("reader", "db.yaml", strict))
+                .hasMessageContainingAll("PERMISSION_DENIED", "db.yaml", "db.password", "\"secrets\": true");
         assertThat(output).contains("APPLICATION FAILED TO START", GRANT.formatted("db.yaml"));
 
         operator.configs().publish("strict.yaml", "db.password: old");
@@ -159,6 +204,90 @@ class SecretsTest {
     }
 
     @Test
+    void anApplicationGetsTheNewValuesOnceItHasTheGrant() throws Exception {
+        operator.configs().publish("late.yaml", "db.password: old");
+        operator.configs().publish("beside.yaml", "db.size: 1");
+        try (var context = start("late", "late.yaml,roster:beside.yaml")) {
+            operator.configs().publish("late.yaml", "db.password: " + sealed);
+            awaitReport("late.yaml", "REJECTED", "secrets grant");
+            operator.configs().publish("beside.yaml", "db.size: 2");
+            await().atMost(PATIENCE).until(() -> "2".equals(context.getEnvironment().getProperty("db.size")));
+            assertThat(password(context)).isEqualTo("old");
+
+            Path users = folder.resolve("users.json");
+            String granted = Files.readString(users).replace("\"secrets\": false", "\"secrets\": true");
+            Files.move(Files.writeString(folder.resolve("draft"), granted), users, StandardCopyOption.ATOMIC_MOVE);
+
+            awaitReport("late.yaml", "APPLIED");
+            assertThat(password(context)).isEqualTo("hunter2");
+        }
+    }
+
+    @Test
+    void aChangeThatImportsCiphertextIsRejected() {
+        operator.configs().publish("outer.yaml", "db.password: old");
+        try (var context = start("reader", "outer.yaml")) {
+            operator.configs().publish("outer.yaml", "spring.config.import: roster:db.yaml");
+
+            awaitReport("outer.yaml", "REJECTED", "ciphertext in db.password");
+            assertThat(password(context)).isEqualTo("old");
+        }
+    }
+
+    @Test
+    void anImportWithoutAnApplicationGetsNoCiphertext() {
+        StandardEnvironment environment = new StandardEnvironment();
+        TestPropertyValues.of(
+                        "roster.server=" + roster.address(),
+                        "roster.token=" + token("reader"),
+                        "roster.timeout=1m",
+                        "spring.config.import=roster:db.yaml")
+                .applyTo(environment);
+
+        assertThatThrownBy(() -> ConfigDataEnvironmentPostProcessor.applyTo(environment))
+                .hasMessageContainingAll("PERMISSION_DENIED", "db.yaml");
+    }
+
+    @Test
+    void aServerWithoutUsersDeniesNothing(CapturedOutput output) {
+        try (RosterClient client = client(withoutUsers).build()) {
+            assertThat(client.configs().get("open.yaml").orElseThrow().content()).contains("roster-sealed");
+        }
+        String server = "--roster.server=" + withoutUsers.address();
+        String imports = "--spring.config.import=roster:open.yaml";
+        try (var context = application().run(server, imports)) {
+            assertThat(password(context)).startsWith("roster-sealed");
+            assertThat(output).contains("has ciphertext in db.password");
+        }
+        assertThatThrownBy(() -> application().run(server, imports, "--roster.config.ciphertext=fail"))
+                .hasMessageContaining("ciphertext in db.password");
+    }
+
+    @Test
+    void theClientBeanIsDeniedToo() {
+        operator.configs().publish("plain.yaml", "a: 1");
+        try (var context = start("reader", "plain.yaml")) {
+            assertThatThrownBy(() -> context.getBean(RosterClient.class).configs().get("db.yaml"))
+                    .hasMessageStartingWith("PERMISSION_DENIED");
+        }
+    }
+
+    @Test
+    void noLogLevelShowsTheToken(CapturedOutput output) {
+        String libraries = "io.roster.client.shaded";
+        try (var context = start(
+                "shop", "db.yaml", "--logging.level.io.roster=trace", "--logging.level." + libraries + "=trace")) {
+            assertThat(LoggerFactory.getLogger(libraries).isTraceEnabled()).isTrue();
+            assertThat(context.getBean(RosterClient.class).configs().get("db.yaml")).isPresent();
+        } finally {
+            LoggingSystem system = LoggingSystem.get(getClass().getClassLoader());
+            system.setLogLevel("io.roster", null);
+            system.setLogLevel(libraries, null);
+        }
+        assertThat(output).doesNotContain(token("shop"), "hunter2", "BOUND DATA");
+    }
+
+    @Test
     void ciphertextThatTheApplicationDoesNotGetIsNoProblem() {
         operator.configs().publish("unused.yaml", """
             # before: SEALED
@@ -167,14 +296,14 @@ class SecretsTest {
             spring.config.activate.on-profile: prod
             db.password: SEALED
             """.replace("SEALED", sealed));
-        try (var context = start("reader", "unused.yaml", "--roster.config.ciphertext=fail", "--db.adminPassword=x")) {
+        try (var context = start("reader", "unused.yaml", "--db.adminPassword=x")) {
             awaitReport("unused.yaml", "APPLIED");
             assertThat(password(context)).isNull();
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fail", "warn"})
+    @ValueSource(strings = {"deny", "fail", "warn"})
     void aChangeThatUncoversTheCiphertextOfAnotherImportIsRejected(String policy) {
         String name = "override-" + policy + ".yaml";
         operator.configs().publish(name, "db.password: plain");
@@ -184,7 +313,7 @@ class SecretsTest {
             operator.configs().publish(name, "other: 1");
 
             awaitReport(name, "REJECTED", "ciphertext in db.password");
-            assertThat(password(context)).isEqualTo(policy.equals("fail") ? "plain" : sealed);
+            assertThat(password(context)).isEqualTo(policy.equals("warn") ? sealed : "plain");
         }
     }
 
@@ -194,6 +323,7 @@ class SecretsTest {
         try (var context = start("reader", "ignored.yaml", "--roster.config.ciphertext=ignore")) {
             awaitReport("ignored.yaml", "APPLIED");
             assertThat(password(context)).isEqualTo(sealed);
+            assertThat(context.getBean(RosterClient.class).configs().get("ignored.yaml")).isPresent();
         }
     }
 
@@ -228,7 +358,7 @@ class SecretsTest {
 
     @Test
     void theAdvisedGrantsSufficeToRegisterAndToReadASecret() {
-        try (var context = start("shop", "db.yaml", "--roster.config.ciphertext=fail", "--roster.instance.port=80")) {
+        try (var context = start("shop", "db.yaml", "--roster.instance.port=80")) {
             assertThat(password(context)).isEqualTo("hunter2");
             assertThat(operator.getAllInstances("shop")).hasSize(1);
         }
@@ -236,8 +366,8 @@ class SecretsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                reader   | db.yaml      | {"role": "write", "namespace": "public", "service": "shop"}
-                reader   | db.yaml      | roster.instance.register=false
+                reader   | empty.yaml   | {"role": "write", "namespace": "public", "service": "shop"}
+                reader   | empty.yaml   | roster.instance.register=false
                 stranger | db.yaml      | {"role": "read", "namespace": "public", "config": "DEFAULT_GROUP/db.yaml"}
                 reader   | missing.yaml | Check roster.namespace and roster.group
                 reader   | broken.yaml  | roster config rollback
