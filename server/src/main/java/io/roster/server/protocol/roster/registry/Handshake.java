@@ -307,6 +307,7 @@ final class Handshake {
                 .setServerVersion(identity.version())
                 .setGracePeriodMs(gracePeriodMs)
                 .setAcceptsImplicitSubscriptions(parts.acceptsImplicitSubscriptions())
+                .setReportsSecretsGrant(true)
                 .addAllServers(parts.addresses().listForClient(out.port()));
     }
 }
