@@ -101,8 +101,8 @@ export function Delivery({ config }) {
   const [restored, setRestored] = useState(null);
   if (!mayWrite(key)) return null;
   const shown = [stable, ...grays.filter((each) => each.revision === versions[0]?.revision)];
-  /** @param {object} request */
-  const restore = (request) => call('Config/Rollback', { ...request, toRevision: restored.revision });
+  /** @param {object} request @param {{ revision: string }} version @param {boolean} force */
+  const restore = (request, { revision }, force) => call('Config/Rollback', { ...request, toRevision: revision, strict: !force });
   return html`<div class="config-delivery" aria-live="polite">
     ${shown.filter((each) => each.revision !== '0').map((each) => html`<${Outcome} key=${each.revision}
         config=${config} version=${each} isNew=${!firstSeen.includes(each.revision)}>

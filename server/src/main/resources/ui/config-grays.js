@@ -77,13 +77,13 @@ export function Grays({ config }) {
     await call('Config/Delete', { key: config.key, gray, expectedRevision: revision });
     config.reload();
   };
-  /** @param {{ message: string }} request @param {Version} version */
-  const promote = async (request, version) => {
+  /** @param {{ message: string }} request @param {Version} version @param {boolean} force */
+  const promote = async (request, version, force) => {
     const { content, type, encryptedDataKey, gray, revision } = version;
     const message = request.message || gray;
     const promotedGray = { name: gray, revision };
     try {
-      await call('Config/Publish', { ...request, content, type, encryptedDataKey, message, promotedGray });
+      await call('Config/Publish', { ...request, content, type, encryptedDataKey, message, promotedGray, force });
     } catch (error) {
       // The conflict may be with the stable version or with the gray one.
       const isOutdated = error instanceof CallError && error.code === 'aborted'

@@ -48,8 +48,8 @@ export function History({ config }) {
     replaceParameters(query);
     show({});
   };
-  /** @param {object} request */
-  const restore = (request) => call('Config/Rollback', { ...request, toRevision: restored.revision });
+  /** @param {object} request @param {{ revision: string }} version @param {boolean} force */
+  const restore = (request, { revision }, force) => call('Config/Rollback', { ...request, toRevision: revision, strict: !force });
   /** @param {Version} row */
   const stateOf = (row) => [
     row.gray && (isRollout(row) ? t('Canary rollout') : t('gray version: {0}', row.gray)),

@@ -68,7 +68,8 @@ export function PublishDialog({ config, draft, onDone, onClose }) {
   const [grays] = useState(config.grays);
   const request = contentRequest(key, draft);
   useEffect(() => {
-    call('Config/Publish', { ...request, checkOnly: true }).then(setChecked, (error) => setChecked({ error }));
+    // A forced dry run still checks the syntax. Missing secrets grants depend on the recipients, which come later.
+    call('Config/Publish', { ...request, checkOnly: true, force: true }).then(setChecked, (error) => setChecked({ error }));
   }, []);
   const warnings = useWarnings(Boolean(checked) && { key, md5: checked.md5, creates: base.revision === '0' });
   const replaced = grays.find((each) => each.gray === target.gray);
@@ -78,7 +79,7 @@ export function PublishDialog({ config, draft, onDone, onClose }) {
     : { expectedRevision: ownRevision(key, base), baseRevision: isInherited(key, base) ? base.revision : undefined };
   /** @param {Record<string, string>} fields */
   const submit = async (fields) => {
-    const publish = { ...request, ...guard, message: fields.message, force };
+    const publish = { ...request, ...guard, message: fields.message, force: force || Boolean(fields.force) };
     const { revision } = await (mode === 'canary' ? startRollout(publish, fields) : call('Config/Publish', publish));
     if (mode === 'all') onDone(outcomeOf(key, draft, revision), revision);
     if (mode === 'gray') onDone(grayOutcomeOf(key, target.gray, Boolean(replaced), revision));

@@ -15,6 +15,7 @@ import { t } from './text.js';
 
 /**
  * `after` is undefined while it loads, and null if it cannot be shown. `submit` gets the fields of the form.
+ * They have `force` if the user accepts that listeners lack the secrets grant for a first sealed value.
  * `outdated` says why the change no longer applies, although the base is the same. `keepsStable` marks a change
  * that leaves the stable version alone; any other ends a running rollout.
  * @param {{ config: ConfigState, title: string, base: Version, after?: string | null, button: string,
@@ -25,6 +26,7 @@ export function Review({
   config, title, base, after, button, disabled, outdated, keepsStable, submit, onClose, children,
 }) {
   const [{ isRunning, error }, setState] = useState({});
+  const [mayForce, setMayForce] = useState(false);
   /** @param {SubmitEvent & { target: HTMLFormElement }} event */
   const onSubmit = async (event) => {
     event.preventDefault();
@@ -35,6 +37,7 @@ export function Review({
       onClose();
     } catch (failure) {
       setState({ error: failure });
+      if (failure.coded?.code === 'FIRST_SEALED_VALUE') setMayForce(true);
     }
     config.reload();
   };
@@ -47,6 +50,7 @@ export function Review({
       <label>${t('Reason')}<input name="message" maxlength="1024" /></label>
       ${children}
       <${Failure} error=${error?.message !== outdated && error} />
+      ${mayForce && html`<label class="inline"><input type="checkbox" name="force" />${t('Publish anyway')}</label>`}
       ${isStale && html`<div class="notice" role="alert" ref=${reveal}>
         ${outdated || t('The configuration has changed meanwhile. Close this dialog to see the change.')}</div>`}
       <button class=${endsRollout ? 'confirm' : 'main confirm'}
@@ -57,7 +61,8 @@ export function Review({
 /**
  * Confirms that a version replaces the one that was stable when the dialog opened.
  * @param {{ config: ConfigState, version: Version, title: string, button: string, onClose: () => void,
- *   run: (request: object, version: Version) => Promise<void>, disabled?: boolean, children?: unknown }} props
+ *   run: (request: object, version: Version, force: boolean) => Promise<void>, disabled?: boolean,
+ *   children?: unknown }} props
  */
 export function ReplaceDialog({ config, version, run, disabled, children, ...dialog }) {
   const { key } = config;
@@ -65,7 +70,8 @@ export function ReplaceDialog({ config, version, run, disabled, children, ...dia
   const { loaded, error } = useContent(key, version);
   const warnings = useWarnings(version.removed ? { key } : { key, toRevision: version.revision });
   /** @param {Record<string, string>} fields */
-  const submit = ({ message }) => loaded && run({ key, message, expectedRevision: ownRevision(key, base) }, loaded);
+  const submit = ({ message, force }) => (
+    loaded && run({ key, message, expectedRevision: ownRevision(key, base) }, loaded, Boolean(force)));
   return html`<${Review} ...${dialog} config=${config} base=${base} after=${loaded?.content} submit=${submit}
       disabled=${disabled || !warnings}>
     <${Warnings} ...${warnings} />

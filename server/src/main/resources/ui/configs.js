@@ -54,7 +54,7 @@ function DeleteSelected({ configs, onClose }) {
 
 function Restore({ config: { key }, lastRevision, onDone }) {
   const restore = async () => {
-    await call('Config/Rollback', { key, toRevision: lastRevision, expectedRevision: 0 });
+    await call('Config/Rollback', { key, toRevision: lastRevision, expectedRevision: 0, strict: true });
     onDone(t('Restored {0} in {1}.', key.dataId, key.namespace));
   };
   if (!lastRevision) return t('content expired');

@@ -21,6 +21,7 @@ import io.roster.server.admin.configs.ConfigTransfers;
 import io.roster.server.admin.configs.ConfigWriteCalls;
 import io.roster.server.admin.configs.ContentReads;
 import io.roster.server.admin.configs.DeliveryCall;
+import io.roster.server.admin.configs.FirstSealedValues;
 import io.roster.server.admin.configs.ImportCall;
 import io.roster.server.admin.configs.ImportQueue;
 import io.roster.server.admin.configs.KeysOfMembers;
@@ -28,6 +29,7 @@ import io.roster.server.admin.configs.ListenerCountsCall;
 import io.roster.server.admin.configs.ListenerObserver;
 import io.roster.server.admin.configs.ListenerSearch;
 import io.roster.server.admin.configs.ListenersCall;
+import io.roster.server.admin.configs.MissingGrants;
 import io.roster.server.admin.configs.OutdatedClients;
 import io.roster.server.admin.configs.RejectedVersions;
 import io.roster.server.admin.configs.SecretChecks;
@@ -144,6 +146,9 @@ public final class ConfigParts {
         ListenerSearch listenerSearch = new ListenerSearch(store, listeningClients, others, hasAllClients, searches);
         ListenerObserver listeners =
                 new ListenerObserver(store, listeningClients, endings, members, hasAllClients, workers);
+        MissingGrants missingGrants = new MissingGrants(store, listeningClients, delivery, others, searches);
+        FirstSealedValues firstSealed =
+                new FirstSealedValues(store, permissions, contentReads, delivery, missingGrants, workers);
         RejectedVersions rejected = new RejectedVersions(store, others);
         acknowledgements = new Acknowledgements(permissions, decoder, others, rejected);
 
@@ -177,7 +182,7 @@ public final class ConfigParts {
                                 starting::beforeRead,
                                 searches,
                                 decoder)::addTo,
-                new ConfigWriteCalls(permissions, publisher, checks, decoder)::addTo,
+                new ConfigWriteCalls(permissions, publisher, checks, firstSealed, decoder)::addTo,
                 new DeliveryCall(store, permissions, access, searches, listeners, listenerInstances, decoder)::addTo,
                 new ListenersCall(store, permissions, access, clusterListeners, listenerInstances, searches, decoder)
                         ::addTo,
@@ -185,20 +190,38 @@ public final class ConfigParts {
                         ::addTo,
                 new WriteWarningsCall(store, permissions, rejected, searches, decoder)::addTo,
                 new ConfigListCalls(store, permissions, contentReads, searches)::addTo,
-                new ImportCall(store, permissions, contentReads, publisher, transfers, checks, decoder, imports)::addTo,
-                new ConfigApply(store, permissions, contentReads, publisher, checks, listenerSearch, decoder, imports)
-                        ::addTo,
+                new ImportCall(
+                                store,
+                                permissions,
+                                contentReads,
+                                publisher,
+                                transfers,
+                                checks,
+                                firstSealed,
+                                decoder,
+                                imports)::addTo,
+                new ConfigApply(
+                        store,
+                        permissions,
+                        contentReads,
+                        publisher,
+                        checks,
+                        firstSealed,
+                        listenerSearch,
+                        decoder,
+                        imports)::addTo,
                 new ConfigTransferCalls(store, permissions, publisher, transfers, searches, decoder)::addTo,
                 new RolloutCalls(
-                                permissions,
-                                publisher,
-                                checks,
-                                rollouts,
-                                outdatedClients,
-                                observer,
-                                access,
-                                decoder,
-                                workers)::addTo,
+                        permissions,
+                        publisher,
+                        checks,
+                        firstSealed,
+                        rollouts,
+                        outdatedClients,
+                        observer,
+                        access,
+                        decoder,
+                        workers)::addTo,
                 acknowledgements::addTo);
         secretCalls = new SecretCalls(
                 new UnaryMethods(access, usages, members.readIndex(), SecretsGrpc.getServiceDescriptor()),
@@ -206,6 +229,7 @@ public final class ConfigParts {
                 decoder,
                 store,
                 keysOfMembers,
+                missingGrants,
                 new KeyRotation(store, permissions, contentReads, publisher),
                 workers);
     }

@@ -14,6 +14,8 @@ public final class CommandLineText {
     private static final Map<String, String> WORDINGS = Map.of(
             ConfigText.FIX_OR_FORCE.name(),
             "Fix it, or publish it anyway with --force.",
+            ConfigText.GRANT_OR_FORCE.name(),
+            "Give them the grant, move the value to another configuration, or publish it anyway with --force.",
             ConfigText.CORRECT_OR_FORCE.name(),
             "Fix them, or skip them with --force. --dry-run lists all of them.");
 

@@ -35,6 +35,12 @@ public enum ConfigText implements Template {
     DATA_KEY_DROPPED("plain text replaces an encrypted configuration, and its data key is dropped"),
     SEALED_VALUES_DROPPED("the current content has sealed values, and the new one has none"),
     OLD_DATA_KEY("the configuration is encrypted, so clients will decrypt this text with the old data key"),
+    FIRST_SEALED_VALUE(
+            "{0} cannot get its first sealed value, because listeners without the secrets grant would get no more changes: {1}. {2}"),
+    LISTENER_OF_USER("{0} (user {1})"),
+    AND_MORE_LISTENERS("{0} and {1} more"),
+    HIDDEN_LISTENERS("{0} that you may not list"),
+    GRANT_OR_FORCE("Give them the grant, move the value to another configuration, or force the publish."),
     INVALID_SYNTAX("{0} is not valid {1}: {2}. {3}"),
     NOT_PUBLISHED("{0} was not published: {1}. {2}"),
     FIX_OR_FORCE("Fix it, or force the publish to skip this check.");

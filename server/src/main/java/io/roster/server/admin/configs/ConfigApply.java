@@ -47,6 +47,7 @@ public final class ConfigApply {
     private final ContentReads contentReads;
     private final ConfigPublisher publisher;
     private final ConfigChecks checks;
+    private final FirstSealedValues firstSealed;
     private final ListenerSearch listeners;
     private final NativeDecoder decoder;
     private final ImportQueue imports;
@@ -57,6 +58,7 @@ public final class ConfigApply {
             ContentReads contentReads,
             ConfigPublisher publisher,
             ConfigChecks checks,
+            FirstSealedValues firstSealed,
             ListenerSearch listeners,
             NativeDecoder decoder,
             ImportQueue imports) {
@@ -65,6 +67,7 @@ public final class ConfigApply {
         this.contentReads = contentReads;
         this.publisher = publisher;
         this.checks = checks;
+        this.firstSealed = firstSealed;
         this.listeners = listeners;
         this.decoder = decoder;
         this.imports = imports;
@@ -129,11 +132,13 @@ public final class ConfigApply {
         if (plan.hasConflict()) {
             return CompletableFuture.completedFuture(response.build());
         }
+        List<ConfigCommand> checked = request.getForce() ? List.of() : plan.commands();
         if (request.getCheckOnly()) {
             store.configs().checkQuotas(plan.commands());
             return publisher
                     .dryRun(caller, new ConfigCommand.Batch(plan.commands()))
-                    .thenApply(accepted -> response.build());
+                    .thenCompose(accepted -> firstSealed.check(caller, checked))
+                    .thenApply(passed -> response.build());
         }
         List<ConfigKey> toRollOut = plan.keysToRollOut();
         toRollOut.forEach(key -> permissions.authorize(caller, Role.OPERATE, key, ACTION));
@@ -142,8 +147,9 @@ public final class ConfigApply {
             return CompletableFuture.completedFuture(response.build());
         }
         boolean makesRevision = !commands.stream().allMatch(ConfigCommand.Own.class::isInstance);
-        return publisher
-                .executeAll(caller, namespace, ACTION, commands)
+        return firstSealed
+                .check(caller, checked)
+                .thenCompose(passed -> publisher.executeAll(caller, namespace, ACTION, commands))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure)))
                 .thenApply(revision ->
                         response.setRevision(makesRevision ? revision : 0).build());

@@ -31,7 +31,11 @@ public final class ConfigDecoder {
 
     /** Checks and decodes the rule of a gray version. */
     public static GrayRule rule(String name, io.roster.proto.v1.GrayRule rule) {
-        GrayRule decoded = switch (rule.getClientsCase()) {
+        return ConfigRules.gray(name, rule(rule));
+    }
+
+    static GrayRule rule(io.roster.proto.v1.GrayRule rule) {
+        return switch (rule.getClientsCase()) {
             case ADDRESSES ->
                 new GrayRule(GrayRule.Kind.ADDRESS, ConfigRules.expression(rule.getAddresses()), rule.getPriority());
             case TAG -> new GrayRule(GrayRule.Kind.TAG, rule.getTag(), rule.getPriority());
@@ -40,6 +44,5 @@ public final class ConfigDecoder {
                 new GrayRule(GrayRule.Kind.PERCENT, Integer.toString(rule.getPercent()), rule.getPriority());
             case CLIENTS_NOT_SET -> throw RegistryException.invalid("rule", "none", ErrorText.GRAY_RULE.of());
         };
-        return ConfigRules.gray(name, decoded);
     }
 }

@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls of the Config service that change one configuration. Thread: any. */
 public record ConfigWriteCalls(
-        ConfigPermissions permissions, ConfigPublisher publisher, ConfigChecks checks, NativeDecoder decoder) {
+        ConfigPermissions permissions,
+        ConfigPublisher publisher,
+        ConfigChecks checks,
+        FirstSealedValues firstSealed,
+        NativeDecoder decoder) {
 
     private static final String PUBLISH = "Config.Publish";
 
@@ -50,7 +54,7 @@ public record ConfigWriteCalls(
             PublishConfigResponse.Builder response =
                     PublishConfigResponse.newBuilder().setCheck(accepted.check());
 
-            ConfigCommand command = new ConfigCommand.Publish(
+            ConfigCommand.Publish command = new ConfigCommand.Publish(
                     key,
                     request.getGray(),
                     rule,
@@ -58,13 +62,15 @@ public record ConfigWriteCalls(
                     accepted.attributes(),
                     accepted.condition(),
                     change);
+            CompletableFuture<?> checked = firstSealed.check(caller, request, command);
             if (request.getCheckOnly()) {
                 response.setMd5(ContentDigest.of(accepted.content()).md5Text());
-                return publisher.dryRun(caller, command).thenApply(done -> response.build());
+                return checked.thenCompose(passed -> publisher.dryRun(caller, command))
+                        .thenApply(done -> response.build());
             }
             // The publish comes last, so that the response has its revision.
             ConfigCommand whole = endOfGray == null ? command : new ConfigCommand.Batch(List.of(endOfGray, command));
-            return execute(permit, whole, request.getRequestKey())
+            return checked.thenCompose(passed -> execute(permit, whole, request.getRequestKey()))
                     .thenApply(revision -> response.setRevision(revision).build());
         });
     }
@@ -97,9 +103,12 @@ public record ConfigWriteCalls(
     private CompletableFuture<PublishConfigResponse> rollBack(RollbackConfigRequest request, Caller caller) {
         ConfigKey key = decoder.configKey(request.getKey());
         Long expected = request.hasExpectedRevision() ? (Long) request.getExpectedRevision() : null;
-        ConfigCommand command = new ConfigCommand.Rollback(
+        ConfigCommand.Rollback command = new ConfigCommand.Rollback(
                 key, request.getToRevision(), condition(expected), change(caller, request.getMessage()));
-        return execute(permissions.authorizeWrite(caller, key, "Config.Rollback"), command, request.getRequestKey())
+        Permit permit = permissions.authorizeWrite(caller, key, "Config.Rollback");
+        CompletableFuture<?> checked =
+                request.getStrict() ? firstSealed.check(caller, command) : CompletableFuture.completedFuture(true);
+        return checked.thenCompose(passed -> execute(permit, command, request.getRequestKey()))
                 .thenApply(ConfigWriteCalls::published);
     }
 

@@ -30,6 +30,7 @@ import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -43,6 +44,7 @@ public record ImportCall(
         ConfigPublisher publisher,
         ConfigTransfers transfers,
         ConfigChecks checks,
+        FirstSealedValues firstSealed,
         NativeDecoder decoder,
         ImportQueue imports) {
 
@@ -112,13 +114,31 @@ public record ImportCall(
         if (request.getCheckOnly() && request.getStrict() && !plan.isRefused()) {
             store.configs().checkQuotas(plan.commands());
         }
-        return request.getCheckOnly()
-                ? publisher
-                        .dryRun(caller, new ConfigCommand.Batch(plan.commands()))
-                        .thenApply(accepted -> response.setPlan(fingerprint).build())
-                : transfers
-                        .publish(caller, namespace, plan, IMPORT)
-                        .thenApply(done -> response.setRevision(done.revision()).build());
+        List<ConfigCommand> checked =
+                request.getStrict() && !request.getForce() && !plan.isRefused() ? plan.commands() : List.of();
+        if (request.getCheckOnly()) {
+            return publisher
+                    .dryRun(caller, new ConfigCommand.Batch(plan.commands()))
+                    .thenCompose(accepted -> firstSealed.problems(caller, checked))
+                    .thenApply(problems -> withProblems(response, problems)
+                            .setPlan(fingerprint)
+                            .build());
+        }
+        return firstSealed
+                .check(caller, checked)
+                .thenCompose(passed -> transfers.publish(caller, namespace, plan, IMPORT))
+                .thenApply(done -> response.setRevision(done.revision()).build());
+    }
+
+    private static ImportConfigsResponse.Builder withProblems(
+            ImportConfigsResponse.Builder response, Map<io.roster.proto.v1.ConfigKey, Sentence> problems) {
+        for (ImportedConfig.Builder config : response.getConfigsBuilderList()) {
+            Sentence problem = problems.get(config.getKey());
+            if (problem != null && config.getProblem().isEmpty()) {
+                config.setProblem(problem.text()).setCodedProblem(Sentences.encode(problem));
+            }
+        }
+        return response;
     }
 
     private static ImportedConfig rejected(String namespace, ConfigArchive.Unusable entry) {

@@ -21,6 +21,7 @@ import io.roster.server.admin.configs.ConfigChecks;
 import io.roster.server.admin.configs.ConfigPermissions;
 import io.roster.server.admin.configs.ConfigPermissions.Permit;
 import io.roster.server.admin.configs.ConfigPublisher;
+import io.roster.server.admin.configs.FirstSealedValues;
 import io.roster.server.admin.configs.OutdatedClients;
 import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
@@ -47,6 +48,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** The calls of the Config service about rollouts. Thread: any. */
@@ -71,6 +73,7 @@ public final class RolloutCalls {
     private final ConfigPermissions permissions;
     private final ConfigPublisher publisher;
     private final ConfigChecks checks;
+    private final FirstSealedValues firstSealed;
     private final Rollouts rollouts;
     private final OutdatedClients outdated;
     private final RequestWarnings warnings;
@@ -84,6 +87,7 @@ public final class RolloutCalls {
             ConfigPermissions permissions,
             ConfigPublisher publisher,
             ConfigChecks checks,
+            FirstSealedValues firstSealed,
             Rollouts rollouts,
             OutdatedClients outdated,
             Observer observer,
@@ -93,6 +97,7 @@ public final class RolloutCalls {
         this.permissions = permissions;
         this.publisher = publisher;
         this.checks = checks;
+        this.firstSealed = firstSealed;
         this.rollouts = rollouts;
         this.outdated = outdated;
         this.warnings = new RequestWarnings(observer);
@@ -167,25 +172,16 @@ public final class RolloutCalls {
         Criteria criteria = criteria(request, steps);
         ConfigChange change = publisher.change(caller, ConfigRules.message(given.getMessage()));
         long requestKey = NativeDecoder.requestKey(given.getRequestKey(), key.toString());
-        return checks.accept(caller, key, given)
-                .thenApplyAsync(
-                        accepted -> {
-                            var publish = new ConfigCommand.Publish(
-                                    key,
-                                    "",
-                                    null,
-                                    accepted.content(),
-                                    accepted.attributes(),
-                                    accepted.condition(),
-                                    change);
-                            List<Sentence> found =
-                                    warnings.of(key, criteria.failIf(), exclusions, visibleTo(caller, key));
-                            RolloutStatus started =
-                                    rollouts.start(permit, publish, steps, criteria, exclusions, requestKey);
-                            return withWarnings(
-                                    encoder(caller, started).details().setCheck(accepted.check()), found);
-                        },
-                        changes);
+        return checks.accept(caller, key, given).thenCompose(accepted -> {
+            var publish = new ConfigCommand.Publish(
+                    key, "", null, accepted.content(), accepted.attributes(), accepted.condition(), change);
+            Supplier<Rollout> start = () -> {
+                List<Sentence> found = warnings.of(key, criteria.failIf(), exclusions, visibleTo(caller, key));
+                RolloutStatus started = rollouts.start(permit, publish, steps, criteria, exclusions, requestKey);
+                return withWarnings(encoder(caller, started).details().setCheck(accepted.check()), found);
+            };
+            return firstSealed.check(caller, given, publish).thenApplyAsync(passed -> start.get(), changes);
+        });
     }
 
     private static Rollout withWarnings(Rollout.Builder rollout, List<Sentence> found) {

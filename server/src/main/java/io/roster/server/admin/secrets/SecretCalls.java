@@ -15,6 +15,7 @@ import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.configs.KeysOfMembers;
+import io.roster.server.admin.configs.MissingGrants;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigRules;
@@ -58,6 +59,7 @@ public final class SecretCalls implements Feature {
     private final NativeDecoder decoder;
     private final ConfigStore store;
     private final KeysOfMembers keysOfMembers;
+    private final MissingGrants missingGrants;
     private final KeyRotation rotation;
     private final Lane seals;
     private final Lane reseals;
@@ -70,6 +72,7 @@ public final class SecretCalls implements Feature {
             NativeDecoder decoder,
             ConfigStore store,
             KeysOfMembers keysOfMembers,
+            MissingGrants missingGrants,
             KeyRotation rotation,
             Workers workers) {
         this.methods = methods;
@@ -77,6 +80,7 @@ public final class SecretCalls implements Feature {
         this.decoder = decoder;
         this.store = store;
         this.keysOfMembers = keysOfMembers;
+        this.missingGrants = missingGrants;
         this.rotation = rotation;
         this.seals = workers.open(SEALS);
         this.reseals = workers.open(RESEALS);
@@ -90,7 +94,7 @@ public final class SecretCalls implements Feature {
         methods.later(SecretsGrpc.getResealMethod(), this::reseal);
         methods.later(SecretsGrpc.getGetSecretsStatusMethod(), (request, caller) -> {
             access.authorizeAll(caller, Role.OPERATE, "Secrets.GetSecretsStatus");
-            return statusReads.submit(this::status);
+            return statusReads.submit(this::status).thenCompose(this::withMissingGrants);
         });
         return List.of(new ProtectedService(methods.service().build(), Permission.READ_ANY));
     }
@@ -162,5 +166,14 @@ public final class SecretCalls implements Feature {
                 .addAllMembers(members.values())
                 .setProblem(members.problem())
                 .build();
+    }
+
+    private CompletableFuture<SecretsStatus> withMissingGrants(SecretsStatus status) {
+        return missingGrants
+                .denied()
+                .thenApply(denied -> status.toBuilder()
+                        .addAllMissingGrants(denied.configs())
+                        .addAllUnknownListenersAt(denied.silentMembers())
+                        .build());
     }
 }

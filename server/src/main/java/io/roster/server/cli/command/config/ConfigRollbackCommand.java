@@ -21,6 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(description = "Rolls a configuration back to its previous content, or to a given revision.")
 public final class ConfigRollbackCommand extends SingleConfigCommand {
 
+    static final String FORCE = "Restore sealed values even if listeners lack the secrets grant.";
+
     @Parameters(
             index = "1",
             arity = "0..1",
@@ -34,6 +36,9 @@ public final class ConfigRollbackCommand extends SingleConfigCommand {
             paramLabel = "TEXT",
             description = ConfigChanges.WHY)
     private String message = "";
+
+    @Option(names = "--force", description = FORCE)
+    private boolean isForced;
 
     @Mixin
     private final WaitOptions waiting = new WaitOptions();
@@ -49,7 +54,8 @@ public final class ConfigRollbackCommand extends SingleConfigCommand {
                         .build();
         DeliveryWait wait = waiting.prepare(this, server, () -> List.of(key()));
         WriteReport report = new WriteReport(this, server, key());
-        PublishConfigResponse published = server.configs().rollback(request);
+        PublishConfigResponse published = server.configs()
+                .rollback(request.toBuilder().setStrict(!isForced).build());
         report.restored(published, request.getToRevision(), out);
         wait.await(List.of(key()), published.getRevision(), out);
     }

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.config;
 
-import io.roster.proto.v1.ConfigKey;
 import io.roster.proto.v1.GetSecretsStatusRequest;
 import io.roster.proto.v1.MemberKeys;
+import io.roster.proto.v1.MissingGrant;
 import io.roster.proto.v1.SealedConfig;
 import io.roster.proto.v1.SecretKeyUse;
 import io.roster.proto.v1.SecretsStatus;
@@ -17,7 +17,9 @@ import java.util.List;
 import picocli.CommandLine.Command;
 
 /** The command {@code secret status}. */
-@Command(description = "Lists the keys of each member, and how many versions need each key.")
+@Command(
+        description = "Lists the keys of each member, how many versions need each key, and the listeners that lack the"
+                + " secrets grant.")
 public final class SecretStatusCommand extends ServerCommand {
 
     @Override
@@ -30,6 +32,10 @@ public final class SecretStatusCommand extends ServerCommand {
         }
         status.getUnreadableList().forEach(each -> invocation.warn(describe(each)));
         requireComplete(status.getProblem());
+        if (status.getUnknownListenersAtCount() > 0) {
+            invocation.warn("the listeners of " + String.join(", ", status.getUnknownListenersAtList())
+                    + " were not checked, because a member of 0.9 or one that does not respond cannot list them");
+        }
         List<String> needed = status.getKeysList().stream()
                 .filter(key -> key.getCurrentVersions() > 0)
                 .map(SecretKeyUse::getKeyId)
@@ -42,8 +48,7 @@ public final class SecretStatusCommand extends ServerCommand {
     }
 
     static String describe(SealedConfig version) {
-        ConfigKey key = version.getKey();
-        return Table.printable(String.join("/", key.getNamespace(), key.getGroup(), key.getDataId())
+        return Table.printable(ConfigCopy.path(version.getKey())
                 + (version.getGray().isEmpty() ? "" : ", gray version " + version.getGray())
                 + (version.getProblem().isEmpty() ? "" : ": " + version.getProblem()));
     }
@@ -61,5 +66,23 @@ public final class SecretStatusCommand extends ServerCommand {
         status.getKeysList()
                 .forEach(each -> keys.row(each.getKeyId(), each.getCurrentVersions(), each.getHistoryVersions()));
         keys.print(out);
+        if (status.getMissingGrantsCount() > 0) {
+            out.println();
+            printMissingGrants(status.getMissingGrantsList(), out);
+        }
+    }
+
+    private static void printMissingGrants(List<MissingGrant> configs, PrintWriter out) {
+        out.println("These listeners lack the secrets grant for a configuration with sealed values:");
+        Table table = new Table("CONFIGURATION", "USER", "APPLICATION", "ADDRESS");
+        for (MissingGrant config : configs) {
+            String name = ConfigCopy.path(config.getKey());
+            config.getListenersList()
+                    .forEach(each -> table.row(name, each.getUser(), each.getApp(), each.getAddress()));
+            if (config.getTotal() > config.getListenersCount()) {
+                table.row(name, "", "", "and " + (config.getTotal() - config.getListenersCount()) + " more");
+            }
+        }
+        table.print(out);
     }
 }

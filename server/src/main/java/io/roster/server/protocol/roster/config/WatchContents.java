@@ -47,8 +47,8 @@ record WatchContents(
         if (!secrets.decrypts(wanted)) {
             return secrets.isDenied(wanted)
                     .thenCompose(isDenied -> readStored(key, version)
-                            .thenApply(stored -> stored.setLacksSecretsGrant(isDenied)
-                                    .build()));
+                            .thenApply(stored ->
+                                    stored.setLacksSecretsGrant(isDenied).build()));
         }
         return delivery.readInTurn(caller, wanted, ConfigWatchStream.WATCH).thenApply(content -> {
             Configuration config = ConfigEncoder.delivered(key, version, content);
