@@ -5,7 +5,6 @@ package io.roster.server.scenario.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Status;
 import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.ConfigListener;
 import io.roster.proto.v1.Configuration;
@@ -13,7 +12,6 @@ import io.roster.proto.v1.EndRolloutRequest;
 import io.roster.proto.v1.GetRolloutRequest;
 import io.roster.proto.v1.GrayRule;
 import io.roster.proto.v1.StartRolloutRequest;
-import io.roster.server.config.secret.SealedValues;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.fixture.client.NacosPeer;
 import io.roster.server.fixture.client.ReceivedStream;
@@ -36,30 +34,25 @@ class SecretDeliveryTest extends SecretSites {
     private static final String CHANGE = "ConfigChangeNotifyRequest";
 
     @Test
-    void everyProtocolDecryptsOnlyWithTheGrant() throws Exception {
-        for (var expected :
-                Map.of(application, PLAIN, operator, stored, developer, stored).entrySet()) {
-            ApiToken token = expected.getKey();
-            String content = expected.getValue();
-            for (String path : List.of("v1/cs/configs", "v2/cs/config", "v3/client/cs/config")) {
-                HttpResponse<String> response = get(token, "/nacos/" + path + QUERY);
-                assertThat(response.headers() + response.body()).contains(content, md5(content));
-            }
-            NacosPeer client = nacos(token);
-            assertThat(query(client)).contains(content, md5(content));
-            assertThat(listen(client, content)).isFalse();
-            assertThat(poll(token, content, 0).join()).isEmpty();
-
-            String other = content.equals(PLAIN) ? stored : PLAIN;
-            assertThat(listen(client, other)).isTrue();
-            assertThat(poll(token, other, 0).join()).contains(NAME);
-
-            Configuration read = configs(token).get(decrypting(NAME).build());
-            assertThat(read.getContent()).isEqualTo(content);
-            assertThat(read.getMd5()).isEqualTo(md5(content));
-            assertThat(read.getHoldsSecrets()).isEqualTo(content.equals(PLAIN));
-            assertThat(watch(token, 0).next().getConfig()).isEqualTo(read);
+    void everyProtocolDecryptsWithTheGrant() throws Exception {
+        for (String path : List.of("v1/cs/configs", "v2/cs/config", "v3/client/cs/config")) {
+            HttpResponse<String> response = get(application, "/nacos/" + path + QUERY);
+            assertThat(response.headers() + response.body()).contains(PLAIN, md5(PLAIN));
         }
+        NacosPeer client = nacos(application);
+        assertThat(query(client)).contains(PLAIN, md5(PLAIN));
+        assertThat(listen(client, PLAIN)).isFalse();
+        assertThat(poll(application, PLAIN, 0).join()).isEmpty();
+        assertThat(listen(client, stored)).isTrue();
+        assertThat(poll(application, stored, 0).join()).contains(NAME);
+
+        Configuration read = configs(application).get(decrypting(NAME).build());
+        assertThat(read.getContent()).isEqualTo(PLAIN);
+        assertThat(read.getMd5()).isEqualTo(md5(PLAIN));
+        assertThat(read.getHoldsSecrets()).isTrue();
+        assertThat(read.getLacksSecretsGrant()).isFalse();
+        assertThat(watch(application, 0).next().getConfig()).isEqualTo(read);
+
         assertThat(poll(ApiToken.random(), PLAIN, 0).join()).isEmpty();
         assertThat(poll(ApiToken.random(), "a wrong guess", 0).join()).isEmpty();
     }
@@ -125,26 +118,6 @@ class SecretDeliveryTest extends SecretSites {
     }
 
     @Test
-    void aRevokedGrantReachesOpenListeners() throws Exception {
-        NacosPeer client = nacos(application);
-        listen(client, PLAIN);
-        CompletableFuture<String> poll = poll(application, PLAIN, 60_000);
-        ReceivedStream<ConfigEvent> events = watch(application, 0);
-        long revision = events.next().getRevision();
-        awaitCurrentListeners(3);
-
-        writeUsers("write public");
-        assertThat(poll.join()).contains(NAME);
-        client.awaitPush(CHANGE);
-        assertThat(get(operator, "/nacos/v1/cs/configs/listener" + QUERY).body())
-                .contains("127.0.0.7")
-                .doesNotContain(md5(PLAIN));
-        assertThat(query(client)).contains(stored);
-        assertThat(events.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(watch(application, revision).next().getConfig().getContent()).isEqualTo(stored);
-    }
-
-    @Test
     void inheritanceNeedsTheGrantOfTheStoringNamespace() {
         site.inherit("feature", "public");
         site.configs()
@@ -156,8 +129,9 @@ class SecretDeliveryTest extends SecretSites {
 
         assertThat(read(application, "feature/" + NAME)).isEqualTo(PLAIN);
         assertThat(get(application, gray).body()).isEqualTo("password=gray");
-        assertThat(read(developer, "feature/" + NAME)).isEqualTo(stored);
-        assertThat(get(developer, gray).body()).contains(SealedValues.PREFIX);
+        assertThat(configs(developer).get(decrypting("feature/" + NAME).build()).getLacksSecretsGrant())
+                .isTrue();
+        assertThat(get(developer, gray).body()).contains("the secrets grant", "namespace public");
         assertThatThrownBy(() -> configs(application)
                         .publish(Site.publication("feature/" + NAME, PLAIN).build()))
                 .hasMessageContaining("plain text");

@@ -27,7 +27,6 @@ import io.roster.proto.v1.StartRolloutRequest;
 import io.roster.server.config.secret.SealedValue;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.fixture.Ports;
-import io.roster.server.fixture.client.NacosPeer;
 import io.roster.server.fixture.server.SecretSites;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.loop.Threads;
@@ -139,11 +138,8 @@ class SecretRotationTest extends SecretSites {
                                 .build()))
                 .hasMessageContaining("is missing");
 
-        // A client without the grant passes the step with the ciphertext.
-        NacosPeer client = nacos(operator);
-        listen(client, "pool=1");
-        Site.eventually(() -> assertThat(query(client)).contains(stored));
-        listen(client, stored);
+        // A client that ignores ciphertext passes the step without the key.
+        watch(operator, watching(NAME).setIgnoresCiphertext(true));
         GetRolloutRequest rollout =
                 GetRolloutRequest.newBuilder().setKey(Site.config(NAME)).build();
         Site.eventually(
