@@ -83,7 +83,9 @@ public final class ConfigApplyCommand extends ServerCommand {
             description = "A change message for the history, such as the commit.")
     private String message = "";
 
-    @Option(names = "--force", description = "Publish even if the syntax is invalid.")
+    @Option(
+            names = "--force",
+            description = "Publish even if the syntax is invalid, or listeners lack the secrets grant.")
     private boolean isForced;
 
     @Option(

@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
 public final class ConfigChanges {
 
     static final String WHY = "A change message for the history.";
-    static final String FORCE = "Publish even if the syntax is invalid or the configuration is encrypted.";
+    static final String FORCE = "Publish even if the syntax is invalid, the configuration is encrypted, or listeners"
+            + " lack the secrets grant.";
 
     private ConfigChanges() {}
 
@@ -170,6 +171,9 @@ public final class ConfigChanges {
                 description = WHY)
         private String message = "";
 
+        @Option(names = "--force", description = ConfigRollbackCommand.FORCE)
+        private boolean isForced;
+
         @Override
         protected void run(Connection server, PrintWriter out) {
             Configuration last = versions(server).stream()
@@ -184,6 +188,7 @@ public final class ConfigChanges {
                                     .setKey(key())
                                     .setToRevision(last.getRevision())
                                     .setExpectedRevision(0)
+                                    .setStrict(!isForced)
                                     .setMessage(message)
                                     .build()),
                     last.getRevision(),

@@ -68,7 +68,8 @@ public final class ConfigImportCommand extends ServerCommand {
 
     @Option(
             names = "--force",
-            description = "Publish even if the syntax is invalid, and leave out the entries that cannot be stored.")
+            description = "Publish even if the syntax is invalid or listeners lack the secrets grant, and leave out the"
+                    + " entries that cannot be stored.")
     private boolean isForced;
 
     @Override
