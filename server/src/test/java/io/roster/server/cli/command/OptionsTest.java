@@ -384,7 +384,9 @@ class OptionsTest {
             return followed.result().exitCode() == 2 ? new Run(List.of(), followed.result()) : followed;
         }
         Result result = commands.run(line);
-        return new Run(proxy.takeRequests(), result);
+        // The warning about a time in the future names the present second.
+        String withoutTime = result.err().replaceAll("it is now .* in the time zone", "it is now in the time zone");
+        return new Run(proxy.takeRequests(), new Result(result.exitCode(), result.out(), withoutTime));
     }
 
     /** A stream needs gRPC, so it bypasses the proxy. Only its output can differ: the source lacks the service. */
