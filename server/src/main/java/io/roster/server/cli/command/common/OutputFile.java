@@ -14,11 +14,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -52,10 +52,10 @@ public final class OutputFile extends FileArgument {
     }
 
     /**
-     * Replaces a file that an application may be reading: it sees the old content or the new one. The file keeps its
-     * owner and mode, and is not touched if it has the content.
+     * Replaces a file that an application may be reading: it sees the old content or the new one. The same accounts
+     * can read it as before, and it is not touched if it has the content.
      */
-    public void replace(byte[] content) throws IOException {
+    public void replace(byte[] content, Consumer<String> warnings) throws IOException {
         if (isStream()) {
             write(content);
             return;
@@ -71,12 +71,15 @@ public final class OutputFile extends FileArgument {
         // Hidden, and without the file's extension: applications include conf.d/*.conf.
         Path hidden = target.resolveSibling(".roster-" + UUID.randomUUID());
         try {
-            AtomicFiles.replace(target, hidden, draft -> {
-                PrivateFiles.write(draft, content, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-                if (exists) {
-                    copyAccess(target, draft);
-                }
-            });
+            if (exists) {
+                replaceExisting(target, hidden, content, warnings);
+            } else {
+                AtomicFiles.replace(
+                        target,
+                        hidden,
+                        draft -> PrivateFiles.write(
+                                draft, content, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC));
+            }
         } catch (IOException failure) {
             throw new IOException("cannot write " + this + ": " + problem(failure), failure);
         }
@@ -145,6 +148,19 @@ public final class OutputFile extends FileArgument {
                         + " as in a container: mount its directory instead.";
     }
 
+    private static void replaceExisting(Path target, Path directory, byte[] content, Consumer<String> warnings)
+            throws IOException {
+        PrivateFiles.createDirectories(directory);
+        try {
+            AtomicFiles.replace(
+                    target,
+                    directory.resolve("draft"),
+                    draft -> FileAccess.writeLike(target, draft, content, warnings));
+        } finally {
+            Files.deleteIfExists(directory);
+        }
+    }
+
     private void send(Path complete) throws IOException {
         if (!isStandard()) {
             try (OutputStream out = open()) {
@@ -166,17 +182,6 @@ public final class OutputFile extends FileArgument {
 
     private CommandException notRegular() {
         return new CommandException(this + " is not a regular file");
-    }
-
-    private static void copyAccess(Path from, Path to) throws IOException {
-        PosixFileAttributeView view =
-                Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-        if (view != null) {
-            PosixFileAttributes wanted = Files.readAttributes(from, PosixFileAttributes.class);
-            view.setGroup(wanted.group());
-            view.setPermissions(wanted.permissions());
-            view.setOwner(wanted.owner());
-        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.roster.proto.v1.AcknowledgeConfigRequest;
 import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
+import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ConnectionOptions;
 import io.roster.server.cli.command.common.OutputFile;
@@ -17,12 +18,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the contents of a configuration one at a time, across reconnects. A deletion or an outage delivers nothing.
- * A rejected version is delivered again until it is accepted or replaced. Used by one thread; only {@link #leave} is for
- * any.
+ * A version that the target rejects is delivered again until it is accepted or replaced. A version with ciphertext is
+ * rejected without a delivery, and the server sends it again when the grants change. Used by one thread; only
+ * {@link #leave} is for any.
  */
 final class ConfigFollower {
 
@@ -39,6 +42,7 @@ final class ConfigFollower {
 
     private final GetConfigRequest request;
     private final boolean reports;
+    private final Function<Configuration, String> ciphertextProblem;
     private final Target target;
     private final OutputFile file;
     private final @Nullable FormerFile former;
@@ -47,6 +51,9 @@ final class ConfigFollower {
 
     /** Whether the last attempt to watch has received an event. */
     private boolean wasAnswered;
+
+    /** Whether the state at the start has been handled. */
+    private boolean isRunning;
 
     /** Keeps a member that is behind from sending an older version. */
     private long afterRevision;
@@ -74,12 +81,14 @@ final class ConfigFollower {
 
     /**
      * @param reports whether the target knows if a version was applied
+     * @param ciphertextProblem returns why the target must not get a version, or an empty string
      * @param file what the target writes, which others may change or delete
      * @param former null unless the target is a regular file
      */
     ConfigFollower(
             GetConfigRequest request,
             boolean reports,
+            Function<Configuration, String> ciphertextProblem,
             Target target,
             OutputFile file,
             @Nullable FormerFile former,
@@ -87,6 +96,7 @@ final class ConfigFollower {
         this.request =
                 request.toBuilder().setProcess(UUID.randomUUID().toString()).build();
         this.reports = reports;
+        this.ciphertextProblem = ciphertextProblem;
         this.target = target;
         this.file = file;
         this.former = former;
@@ -97,6 +107,7 @@ final class ConfigFollower {
      * Runs until it is done or interrupted.
      *
      * @throws StatusRuntimeException if the first watch fails at once, or access is denied
+     * @throws CommandException if the version at the start has ciphertext
      */
     void follow(Connection first, ConnectionOptions servers, BooleanSupplier isDone) throws IOException {
         try {
@@ -135,7 +146,8 @@ final class ConfigFollower {
 
     private void followOn(Connection server, BooleanSupplier isDone) throws IOException, InterruptedException {
         ConfigWatch current = new ConfigWatch(server, request);
-        current.start(afterRevision, delivered == null ? 0 : delivered.getRevision(), reports);
+        boolean isReporting = needsReports();
+        current.start(afterRevision, delivered == null ? 0 : delivered.getRevision(), isReporting);
         watch = current;
         boolean owesReport = false;
         while (!isDone.getAsBoolean()) {
@@ -154,14 +166,30 @@ final class ConfigFollower {
                     return;
                 }
                 onEvent(current, last);
-                owesReport = reports;
+                isRunning = true;
+                owesReport = isReporting;
             } else if (wasAnswered) {
                 // Only now is it known that the version is still current.
                 owesReport |= redeliverIfDue();
             }
+            if (isReporting != needsReports()) {
+                endOnPurpose(current, isReporting);
+                return;
+            }
             if (owesReport) {
                 owesReport = !current.report(report());
             }
+        }
+    }
+
+    /** A target that cannot confirm a version reports only while it rejects one. That takes another watch. */
+    private boolean needsReports() {
+        return reports || !error.isEmpty();
+    }
+
+    private static void endOnPurpose(ConfigWatch current, boolean isReporting) {
+        if (isReporting) {
+            current.report(AcknowledgeConfigRequest.newBuilder().setLeaving(true));
         }
     }
 
@@ -262,8 +290,12 @@ final class ConfigFollower {
     }
 
     private void attempt(Configuration config, long pauseIfRejectedMs) throws IOException {
-        error = target.deliver(config);
-        redeliveryMs = error.isEmpty() ? 0 : pauseIfRejectedMs;
+        String problem = ciphertextProblem.apply(config);
+        if (!problem.isEmpty() && !isRunning) {
+            throw new CommandException(problem);
+        }
+        error = problem.isEmpty() ? target.deliver(config) : problem;
+        redeliveryMs = error.isEmpty() || !problem.isEmpty() ? 0 : pauseIfRejectedMs;
         attemptEndNanos = System.nanoTime();
     }
 
@@ -277,8 +309,8 @@ final class ConfigFollower {
     /** Reports an orderly exit, so that a rollout does not count a crash. */
     void leave() {
         ConfigWatch last = watch;
-        if (reports && last != null) {
-            last.report(AcknowledgeConfigRequest.newBuilder().setLeaving(true));
+        if (last != null) {
+            endOnPurpose(last, reports);
         }
     }
 }

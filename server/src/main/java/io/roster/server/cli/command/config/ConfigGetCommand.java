@@ -30,15 +30,18 @@ public final class ConfigGetCommand extends SingleConfigCommand {
     @Option(names = "--decrypt", description = "Decrypt sealed values. Needs the secrets grant.")
     private boolean decrypts;
 
-    @Option(names = "--to", paramLabel = "FILE", description = "Replace this file atomically instead of printing.")
+    @Option(
+            names = "--to",
+            paramLabel = "FILE",
+            description = "Replace this file atomically instead of printing. Sealed values need --decrypt.")
     private OutputFile file = new OutputFile("-");
 
     @Option(
             names = "--exec",
             paramLabel = "COMMAND",
             description = "With --to: a shell command to run on this machine when the file is ready, and after each"
-                    + " change. If it fails with --follow, the version is rejected, the previous content is put back, and"
-                    + " the command is retried.")
+                    + " change. If it fails, the previous content is put back. With --follow, the version is then"
+                    + " rejected, and the command is retried.")
     private @Nullable String command;
 
     @Option(
@@ -54,7 +57,7 @@ public final class ConfigGetCommand extends SingleConfigCommand {
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
         checkOptions();
-        ReloadedFile reloaded = command == null ? null : new ReloadedFile(file, command, isFollowing);
+        ReloadedFile reloaded = command == null ? null : new ReloadedFile(file, command, isFollowing, invocation::warn);
         if (isFollowing) {
             follow(server, reloaded, out);
             return;
@@ -64,7 +67,8 @@ public final class ConfigGetCommand extends SingleConfigCommand {
         }
         Configuration config =
                 server.configs().get(request(revision).setDecrypt(decrypts).build());
-        String error = deliver(config, reloaded, out);
+        String problem = ciphertextProblem(config);
+        String error = problem.isEmpty() ? deliver(config, reloaded, out) : problem;
         if (!error.isEmpty()) {
             throw new CommandException(error);
         }
@@ -74,9 +78,10 @@ public final class ConfigGetCommand extends SingleConfigCommand {
         ConfigFollower follower = new ConfigFollower(
                 GetConfigRequest.newBuilder().setKey(key()).setDecrypt(decrypts).build(),
                 reloaded != null,
+                this::ciphertextProblem,
                 config -> deliver(config, reloaded, out),
                 file,
-                file.isStream() ? null : new FormerFile(file, reloaded),
+                file.isStream() ? null : new FormerFile(file, reloaded, invocation::warn),
                 invocation::warn);
         if (reloaded != null) {
             atExit(() -> {
@@ -106,7 +111,6 @@ public final class ConfigGetCommand extends SingleConfigCommand {
 
     /** Returns how the command has failed, or an empty string. */
     private String deliver(Configuration config, @Nullable ReloadedFile reloaded, PrintWriter out) throws IOException {
-        checkSealedValues(config);
         if (file.isStandard()) {
             printWhole(config, out);
             return "";
@@ -120,14 +124,18 @@ public final class ConfigGetCommand extends SingleConfigCommand {
         byte[] content = config.getContentBytes().toByteArray();
         String written = file + " has revision " + config.getRevision();
         if (reloaded == null) {
-            file.replace(content);
+            file.replace(content, invocation::warn);
             printSummary(config, written, out);
             return "";
         }
         ReloadedFile.Outcome outcome = reloaded.deliver(content);
         String ran = "the command exited with " + outcome.exitCode();
-        String restored = file + " has its previous content again, not revision " + config.getRevision();
-        printSummary(config, (outcome.isRestored() ? restored : written) + "; " + ran, out);
+        String state = switch (outcome.content()) {
+            case NEW -> written;
+            case PREVIOUS -> file + " has its previous content again, not revision " + config.getRevision();
+            case NONE -> file + " is deleted again, because it did not exist before";
+        };
+        printSummary(config, state + "; " + ran, out);
         return outcome.exitCode() == 0 ? "" : ran;
     }
 
@@ -136,20 +144,25 @@ public final class ConfigGetCommand extends SingleConfigCommand {
         print(config.getHoldsSecrets() ? summary.clearMd5().clearLength() : summary, text + '.', out);
     }
 
-    private void checkSealedValues(Configuration config) {
+    /** Why a version must not be delivered with its ciphertext, or an empty string. */
+    private String ciphertextProblem(Configuration config) {
         String name = key().getDataId();
-        if (config.getHoldsSecrets()
+        if (config.getLacksSecretsGrant()) {
+            return "permission denied: " + name + " has sealed values, and your user or token lacks the secrets grant"
+                    + " for it";
+        }
+        boolean asksForCiphertext = file.isStandard() && !decrypts;
+        if (asksForCiphertext
+                || config.getHoldsSecrets()
                 || SealedValues.find(config.getContent(), config.getType(), name)
                         .isEmpty()) {
-            return;
+            return "";
         }
-        if (decrypts) {
-            throw new CommandException(
-                    name + ": its sealed values were not decrypted. Your user needs the secrets grant, and the"
-                            + " server needs --secret-keys");
-        } else if (!file.isStandard()) {
-            invocation.warn("without --decrypt, " + file + " gets the ciphertext of sealed values");
-        }
+        return decrypts
+                ? name + ": its sealed values were not decrypted. Your user needs the secrets grant, and the server"
+                        + " needs --secret-keys"
+                : file + " was not written, because " + name + " has sealed values. Add --decrypt, or leave out --to"
+                        + " to print the ciphertext";
     }
 
     private void printWhole(Configuration config, PrintWriter out) {

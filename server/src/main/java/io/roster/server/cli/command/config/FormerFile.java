@@ -5,6 +5,7 @@ package io.roster.server.cli.command.config;
 import io.roster.server.cli.command.common.OutputFile;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What a followed file held before it got a canary as its first version. Used by one thread. */
@@ -12,6 +13,7 @@ final class FormerFile {
 
     private final OutputFile file;
     private final @Nullable ReloadedFile reloaded;
+    private final Consumer<String> warnings;
     private boolean isSaved;
 
     /** Null if the file did not exist. */
@@ -21,9 +23,10 @@ final class FormerFile {
     record Result(boolean isComplete, String text) {}
 
     /** @param reloaded null without a command */
-    FormerFile(OutputFile file, @Nullable ReloadedFile reloaded) {
+    FormerFile(OutputFile file, @Nullable ReloadedFile reloaded, Consumer<String> warnings) {
         this.file = file;
         this.reloaded = reloaded;
+        this.warnings = warnings;
     }
 
     void save() throws IOException {
@@ -40,7 +43,7 @@ final class FormerFile {
         if (content == null) {
             file.delete();
         } else {
-            file.replace(content);
+            file.replace(content, warnings);
         }
         String done = file
                 + (content == null

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of {@code config get --to}, with the command of {@code --exec}. A followed file keeps only what the command has
+ * The file of {@code config get --to}, with the command of {@code --exec}. The file keeps only what the command has
  * accepted, since its application may restart at any time. One thread delivers, and holds this object's lock meanwhile;
  * any other may {@link #stop} it.
  */
@@ -31,7 +32,8 @@ final class ReloadedFile {
 
     private final OutputFile file;
     private final String command;
-    private final boolean restores;
+    private final boolean isRetried;
+    private final Consumer<String> warnings;
     private final CountDownLatch stopping = new CountDownLatch(1);
 
     /** Makes sure that no command starts unseen by {@link #stop}, and guards {@link #running}. */
@@ -42,36 +44,44 @@ final class ReloadedFile {
     /** Whether the file was created for content that the command has not accepted. */
     private boolean hasNoAcceptedContent;
 
-    /** @param isRestored whether the file has its previous content again */
-    record Outcome(int exitCode, boolean isRestored) {}
+    /** What the file has after a delivery. */
+    enum Content {
+        NEW,
+        PREVIOUS,
+        NONE
+    }
 
-    /** @param restores whether a failed command puts the previous content back */
-    ReloadedFile(OutputFile file, String command, boolean restores) {
-        this.restores = restores;
+    record Outcome(int exitCode, Content content) {}
+
+    /** @param isRetried whether a content that the command has rejected is delivered again */
+    ReloadedFile(OutputFile file, String command, boolean isRetried, Consumer<String> warnings) {
         this.file = file;
         this.command = command;
+        this.isRetried = isRetried;
+        this.warnings = warnings;
     }
 
     /**
-     * Writes the file and runs the command. If that fails, the previous content may be put back. In a new file, the content
-     * stays: the command may fail only because its application needs the file to start.
+     * Writes the file and runs the command. If that fails, the previous content is put back, or a new file is deleted.
+     * A new file stays for a retry: the command may fail only because its application needs the file to start.
      *
      * @throws CommandException if it is stopped meanwhile
      */
     synchronized Outcome deliver(byte[] content) throws IOException {
         checkNotStopping();
-        byte[] previous = restores && !hasNoAcceptedContent ? file.presentContent() : null;
-        file.replace(content);
+        byte[] previous = hasNoAcceptedContent ? null : file.presentContent();
+        file.replace(content, warnings);
         int exitCode = -1;
+        Content left = Content.NEW;
         try {
             exitCode = run();
         } finally {
             hasNoAcceptedContent = exitCode != 0 && previous == null;
-            if (exitCode != 0 && previous != null) {
-                file.replace(previous);
+            if (exitCode != 0) {
+                left = undo(previous, content);
             }
         }
-        return new Outcome(exitCode, exitCode != 0 && previous != null && !Arrays.equals(previous, content));
+        return new Outcome(exitCode, left);
     }
 
     /** Runs the command for the file as it is, and returns its exit code. */
@@ -95,6 +105,18 @@ final class ReloadedFile {
 
     private synchronized void awaitDelivery() {
         // It has ended once its lock is free.
+    }
+
+    private Content undo(byte @Nullable [] previous, byte[] rejected) throws IOException {
+        if (previous != null) {
+            file.replace(previous, warnings);
+            return Arrays.equals(previous, rejected) ? Content.NEW : Content.PREVIOUS;
+        }
+        if (isRetried) {
+            return Content.NEW;
+        }
+        file.delete();
+        return Content.NONE;
     }
 
     private int run() throws IOException {

@@ -100,7 +100,8 @@ public final class ResealCommand extends ServerCommand {
         }
         if (!isDryRun) {
             for (Map.Entry<String, String> each : changed.entrySet()) {
-                new OutputFile(each.getKey()).replace(each.getValue().getBytes(StandardCharsets.UTF_8));
+                new OutputFile(each.getKey())
+                        .replace(each.getValue().getBytes(StandardCharsets.UTF_8), invocation::warn);
             }
         }
         if (isJson()) {

@@ -328,6 +328,8 @@ class ConfigAsCodeTest {
         server.put("a.yaml", "a: 2");
 
         assertThat(server.run(1, "config get a.yaml --exec false --to " + link)).contains("exited with 1");
+        assertThat(file).hasContent("a: 1");
+        server.run(0, "config get a.yaml --to " + link);
         server.run(1, "config get missing --to " + link);
         assertThat(file).hasContent("a: 2");
         assertThat(opened).hasContent("a: 1");

@@ -85,13 +85,23 @@ class ConfigReloadTest {
     }
 
     @Test
-    void withoutFollowTheNewContentStaysAndTheExitCodeReportsTheFailure() throws IOException {
+    void withoutFollowAFailedCommandPutsTheOldFileBack() throws IOException {
         Path file = Files.writeString(folder.resolve("file"), "old\n");
         server.put("site", "new\n");
 
-        server.run(1, "config get site --exec false --to " + file);
+        assertThat(server.run(1, "config get site --exec false --to " + file)).contains("previous content again");
 
-        assertThat(text("file")).isEqualTo("new\n");
+        assertThat(text("file")).isEqualTo("old\n");
+    }
+
+    @Test
+    void withoutFollowAFailedCommandLeavesNoNewFile() throws IOException {
+        server.put("site", "new\n");
+
+        assertThat(server.run(1, "config get site --exec false --to " + folder.resolve("file")))
+                .contains("is deleted again");
+
+        assertThat(folder).isEmptyDirectory();
     }
 
     @Test

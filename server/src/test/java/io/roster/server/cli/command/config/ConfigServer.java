@@ -8,6 +8,7 @@ import io.roster.server.RosterServer;
 import io.roster.server.cli.CommandProcess.Result;
 import io.roster.server.cli.Main;
 import io.roster.server.cli.command.ClientCommands;
+import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.security.authentication.ApiToken;
 import io.roster.server.security.authentication.UsersText;
 import io.roster.server.settings.Setting;
@@ -18,7 +19,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -28,6 +31,7 @@ public final class ConfigServer implements AutoCloseable {
     private static final DurableFiles FILES = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);
 
     private final Path folder;
+    private final Map<String, ApiToken> tokens = new HashMap<>();
     private RosterServer server;
     private String namespace = "public";
     private int namespaces;
@@ -35,12 +39,19 @@ public final class ConfigServer implements AutoCloseable {
     /** Has the tokens admin, reader, and pay for the group PAY. */
     public ConfigServer(Path folder) throws IOException {
         this.folder = folder;
-        new UsersText()
-                .token(token("admin"), "admin", "operate *")
-                .token(token("reader"), "reader", "read *")
-                .token(token("pay"), "pay", "write * PAY/")
-                .in(folder.resolve("users.json"));
+        grantReader("read *");
+        Files.writeString(folder.resolve("keys"), SecretKeys.newKey());
         server = start(0);
+    }
+
+    /** Writes the users file, which a running server reads again. */
+    void grantReader(String grant) throws IOException {
+        Path draft = new UsersText()
+                .token(token("admin"), "admin", "operate *")
+                .token(token("reader"), "reader", grant)
+                .token(token("pay"), "pay", "write * PAY/")
+                .in(folder.resolve("users.new"));
+        Files.move(draft, folder.resolve("users.json"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Later commands use an empty namespace. Returns the former one. */
@@ -142,7 +153,7 @@ public final class ConfigServer implements AutoCloseable {
     }
 
     private ApiToken token(String name) throws IOException {
-        ApiToken token = ApiToken.random();
+        ApiToken token = tokens.computeIfAbsent(name, first -> ApiToken.random());
         Files.writeString(folder.resolve(name), token.secret());
         return token;
     }
@@ -157,6 +168,7 @@ public final class ConfigServer implements AutoCloseable {
                 .set(Setting.CONFIG_HISTORY_VERSIONS, 1)
                 .set(Setting.DATA_DIR, folder.resolve("data"))
                 .set(Setting.USERS, folder.resolve("users.json"))
+                .set(Setting.SECRET_KEYS, folder.resolve("keys"))
                 .start();
     }
 }
