@@ -72,6 +72,8 @@ final class OptionWalk {
                 .filter(option -> !option.longestName().equals(AllNamespaces.OPTION))
                 // It acts only on a failure, and every form here succeeds. DrainLifetimeTest covers it.
                 .filter(option -> !option.longestName().equals("--ignore-not-found"))
+                // Without a terminal, it only states the default.
+                .filter(option -> !option.longestName().equals("--no-diff"))
                 .toList();
         List<String> problems = new ArrayList<>();
         for (OptionSpec option : options) {

@@ -133,7 +133,7 @@ class OptionsTest {
                 "config apply --fail-if",
                 "config apply --require-start",
                 "config apply --deadline"));
-        accepted.add("undrain --ignore-not-found");
+        accepted.addAll(List.of("undrain --ignore-not-found", "config apply --no-diff", "config copy --no-diff"));
         for (String line : forms()) {
             String form = line.replace("REVISION", revision)
                     .replace("WRITE_ID", line.contains("WRITE_ID") ? latestWrite() : "")

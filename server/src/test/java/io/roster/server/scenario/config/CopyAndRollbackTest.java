@@ -76,7 +76,7 @@ class CopyAndRollbackTest {
                 .setApp("shop")
                 .setTags("a,b"));
 
-        assertThat(run(3, COPY + " --dry-run")).contains("--- /dev/null", "+pool: 5", "Would copy");
+        assertThat(run(3, COPY + " --dry-run --diff")).contains("--- /dev/null", "+pool: 5", "Would copy");
         run(1, "config get NAME -n prod");
         assertThat(run(0, COPY))
                 .contains("Created prod/DEFAULT_GROUP/" + name + ". Copied from staging/DEFAULT_GROUP/" + name
@@ -107,7 +107,8 @@ class CopyAndRollbackTest {
         publish(version("staging", "pool: 5\n"));
         long seen = publish(version("prod", "pool: 2\n").setDescription("Live"));
 
-        assertThat(run(1, COPY)).contains("-pool: 2", "+pool: 5", "description: \"Live\" -> \"\"", "--overwrite");
+        assertThat(run(1, COPY + " --diff")).contains("-pool: 2", "+pool: 5");
+        assertThat(run(1, COPY)).contains("The content differs", "description: \"Live\" -> \"\"", "--overwrite");
         long later = publish(version("prod", "pool: 3\n"));
         assertThat(run(1, COPY + " --if-revision " + seen)).contains("aborted");
         assertThat(stored("prod").getContent()).isEqualTo("pool: 3\n");
@@ -121,7 +122,8 @@ class CopyAndRollbackTest {
         publish(version("staging", "pool: 5\n"));
         publish(version("prod", "pool: 2\n"));
 
-        assertThat(run(1, COPY + " --overwrite", publishingAfter("+pool: 5"))).contains("aborted");
+        assertThat(run(1, COPY + " --overwrite --diff", publishingAfter("+pool: 5")))
+                .contains("aborted");
         assertThat(stored("prod").getContent()).isEqualTo("by: colleague\n");
     }
 
@@ -151,7 +153,7 @@ class CopyAndRollbackTest {
                 .doesNotContain("hunter2");
         run(1, "config get NAME -n prod");
 
-        assertThat(run(3, "config copy NAME -n staging --to-group PAY --dry-run"))
+        assertThat(run(3, "config copy NAME -n staging --to-group PAY --dry-run --diff"))
                 .doesNotContain("hunter2");
         run(0, "config copy NAME -n staging --to-group PAY");
         assertThat(run(0, "config get NAME -n staging -g PAY")).contains(sealed);

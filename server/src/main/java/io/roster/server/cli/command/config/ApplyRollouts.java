@@ -186,7 +186,7 @@ final class ApplyRollouts {
                 .setMessage(request.getMessage())
                 .setStrict(true)
                 .setForce(request.getForce());
-        // The plan has shown the warnings of the check. These could quote the content in spite of --no-diff.
+        // The plan has shown the warnings of the check. These could quote the content without --diff.
         Rollout started;
         try {
             started = server.configs().startRollout(options.request(publish, steps)).toBuilder()

@@ -53,7 +53,7 @@ public final class ConfigApplyCommand extends ServerCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Show the differences, and change nothing. Exits with 3 if the directory differs.")
+            description = "Show what would change, and change nothing. Exits with 3 if the directory differs.")
     private boolean isDryRun;
 
     @Option(names = "--prune", description = "Delete this owner's configurations that no longer have a file.")
@@ -74,8 +74,8 @@ public final class ConfigApplyCommand extends ServerCommand {
     @Option(names = "--take-over", description = "Take over the files' configurations from another owner.")
     private boolean takesOver;
 
-    @Option(names = "--no-diff", description = "Print no contents, which may include secrets.")
-    private boolean hidesContents;
+    @Mixin
+    private final DiffOptions diff = new DiffOptions();
 
     @Option(
             names = {"-m", "--message"},
@@ -102,6 +102,7 @@ public final class ConfigApplyCommand extends ServerCommand {
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
         String checkedSteps = checkedSteps();
+        boolean showsContents = diff.showsContents(invocation);
         ConfigDirectory files = ConfigDirectory.read(source.directory(), group(), ConfigDirectory.UsualFiles.SKIP);
         files.leftOut().forEach(each -> invocation.warn("skipped " + each));
         if (files.metadata() != null) {
@@ -112,11 +113,12 @@ public final class ConfigApplyCommand extends ServerCommand {
         if (prunes && !(gaps.isEmpty() && files.skippedUsual().isEmpty())) {
             checkPrunable(orphans(server, files), files, gaps);
         }
-        ApplyConfigsRequest.Builder request = request(files).setPrune(prunes && gaps.isEmpty());
+        ApplyConfigsRequest.Builder request =
+                request(files).setPrune(prunes && gaps.isEmpty()).setWithPreviousContents(showsContents);
         request.setCheckOnly(isDryRun || checkedSteps != null);
         DeliveryWait wait = waiting.prepare(this, server, request.build());
         ApplyConfigsResponse result = server.configs().apply(request.build());
-        show(result, files, out);
+        show(result, files, showsContents, out);
         BatchReport report = new BatchReport(result, files);
         if (!result.getRejected()) {
             report.warn(new WriteWarnings(server, invocation));
@@ -144,7 +146,7 @@ public final class ConfigApplyCommand extends ServerCommand {
         }
     }
 
-    private void show(ApplyConfigsResponse result, ConfigDirectory files, PrintWriter out) {
+    private void show(ApplyConfigsResponse result, ConfigDirectory files, boolean showsContents, PrintWriter out) {
         result.getWarningsList().forEach(invocation::warn);
         Table table = steps == null
                 ? new Table("GROUP", "CONFIG", "EFFECT", "PROBLEM")
@@ -164,7 +166,7 @@ public final class ConfigApplyCommand extends ServerCommand {
                 table.row(key.getGroup(), key.getDataId(), Table.words(each.getEffect()), rollout(each), problem(each));
             }
         }
-        if (!isJson() && !hidesContents) {
+        if (!isJson() && showsContents) {
             printDiffs(result, files, out);
         }
         print(result, table, out);
@@ -234,7 +236,6 @@ public final class ConfigApplyCommand extends ServerCommand {
                 .setOverwrite(overwrites)
                 .setTakeOver(takesOver)
                 .setForce(isForced)
-                .setWithPreviousContents(!hidesContents)
                 .setMessage(message);
         files.entries()
                 .forEach(each -> request.addFilesBuilder()

@@ -11,6 +11,7 @@ import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.InputFile;
 import io.roster.server.cli.command.common.Table;
+import io.roster.server.cli.command.common.Terminal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -135,6 +136,12 @@ public final class ConfigChanges {
                     Files.deleteIfExists(draft);
                 }
             }
+        }
+
+        /** An editor such as sed changes only some lines. */
+        @Override
+        boolean mayQuoteContent() {
+            return Terminal.isInteractive();
         }
 
         private static void edit(Path file) throws IOException {

@@ -128,9 +128,12 @@ record ConfigCopy(ConfigVersions source, Configuration copied, ConfigVersions ta
         }
     }
 
-    void printDifferences(PrintWriter out) {
+    void printDiff(PrintWriter out) {
         String oldName = replaced.getRevision() == 0 ? "/dev/null" : targetName() + " (" + revision(target) + ')';
         new ContentDiff(oldName, replaced.getContent(), sourceName(), copied.getContent()).print(out);
+    }
+
+    void printAttributeChanges(PrintWriter out) {
         if (replaced.getRevision() != 0) {
             attributeChanges().forEach(change -> out.println(Table.printable(change)));
         }

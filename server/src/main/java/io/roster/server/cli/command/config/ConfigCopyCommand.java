@@ -34,8 +34,12 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
     @Option(
             names = "--dry-run",
             description =
-                    "Show the differences, and publish nothing. Exits with 3 if the target would change. With -o, prints the present version of the target.")
+                    "Show what would change, and publish nothing. Exits with 3 if the target would change. With -o,"
+                            + " prints the present version of the target.")
     private boolean isDryRun;
+
+    @Mixin
+    private final DiffOptions diff = new DiffOptions();
 
     @Option(names = "--overwrite", description = "Replace a target that differs, and end its running rollout.")
     private boolean overwrites;
@@ -61,6 +65,10 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
         ConfigKey targetKey = targetKey();
+        boolean showsContents = diff.showsContents(invocation);
+        if (isJson() && !isDryRun) {
+            invocation.warnOfIgnored("with --json or --output, except in a dry run", "--diff");
+        }
         ConfigVersions source = ConfigVersions.read(server, key());
         if (source.stable().getRevision() == 0) {
             throw source.history().getGraysCount() == 0
@@ -79,13 +87,13 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
             return;
         }
         copy.checkSealedValues();
-        warn(server.configs().publish(copy.check(isForced)).getCheck());
+        warn(send(server, copy.check(isForced)).getCheck());
         new WriteWarnings(server, invocation).print(copy.writes(), 0);
-        if (!isJson() && (isDryRun || copy.replaces())) {
-            copy.printDifferences(out);
+        if (!isJson() && (isDryRun || copy.replaces() || diff.isRequested())) {
+            printDifferences(copy, showsContents, out);
         }
         if (isDryRun) {
-            reportDryRun(copy, out);
+            reportDryRun(copy, showsContents, out);
         } else {
             publish(server, copy, out);
         }
@@ -107,9 +115,26 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
         return target;
     }
 
-    private void reportDryRun(ConfigCopy copy, PrintWriter out) {
+    @Override
+    boolean mayQuoteContent() {
+        return diff.showsContents(invocation);
+    }
+
+    private static void printDifferences(ConfigCopy copy, boolean showsContents, PrintWriter out) {
+        if (showsContents) {
+            copy.printDiff(out);
+        } else if (!copy.copied().getContent().equals(copy.replaced().getContent())) {
+            out.println("The content differs; --diff shows how.");
+        }
+        copy.printAttributeChanges(out);
+    }
+
+    private void reportDryRun(ConfigCopy copy, boolean showsContents, PrintWriter out) {
         invocation.warnOfIgnored("with --dry-run", "--message", "--overwrite", "--if-revision", "--wait", "--timeout");
-        print(copy.replaced(), "Would copy " + copy.sourceName() + " to " + copy.targetName() + '.', out);
+        print(
+                showsContents ? copy.replaced() : copy.replaced().toBuilder().clearContent(),
+                "Would copy " + copy.sourceName() + " to " + copy.targetName() + '.',
+                out);
         throw CommandException.found(
                 "nothing was copied, because this is a dry run" + (copy.replaces() ? ". " + howToReplace(copy) : ""));
     }
@@ -130,7 +155,7 @@ public final class ConfigCopyCommand extends SingleConfigCommand {
                 .setForce(isForced)
                 .setMessage(message.isEmpty() ? "copied from " + copy.sourceName() : message)
                 .build();
-        PublishConfigResponse published = server.configs().publish(request);
+        PublishConfigResponse published = send(server, request);
         // The server has checked this condition.
         WriteEffect effect = request.getExpectedRevision() == 0 ? WriteEffect.CREATED : WriteEffect.UPDATED;
         print(

@@ -23,6 +23,9 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import picocli.CommandLine.Command;
@@ -66,6 +69,9 @@ public final class ConfigImportCommand extends ServerCommand {
     @Option(names = "--dry-run", description = "Show what would be imported, and change nothing.")
     private boolean isDryRun;
 
+    @Option(names = "--diff", description = "With --dry-run: print the differences, which may include secrets.")
+    private boolean showsDiff;
+
     @Option(
             names = "--force",
             description = "Publish even if the syntax is invalid, and leave out the entries that cannot be stored.")
@@ -76,6 +82,11 @@ public final class ConfigImportCommand extends ServerCommand {
         if (!List.of("refuse", "skip", "replace").contains(existing)) {
             // Fixed text: scripts pass this value of the option.
             throw new CommandException("--existing: " + existing + " (expected: refuse, skip or replace)");
+        }
+        if (!isDryRun) {
+            invocation.warnOfIgnored("without --dry-run", "--diff");
+        } else if (isJson()) {
+            invocation.warnOfIgnored("with --json or --output", "--diff");
         }
         // The variable must not merge the groups of an export.
         String group = invocation.has("--group") ? groupOption : "";
@@ -102,6 +113,9 @@ public final class ConfigImportCommand extends ServerCommand {
             request.setArchive(ByteString.copyFrom(file.read(ConfigRules.MAX_CONTENT_BYTES, ConfigArchive.SMALLER)));
         }
         ImportConfigsResponse result = server.configs().import_(request.build());
+        if (showsDiff && isDryRun && !isJson()) {
+            new ImportDiff(request.build(), result).print(server, out);
+        }
         report(result.toBuilder().addAllLeftOut(leftOut).build(), out);
         BatchReport effects = new BatchReport(result);
         if (!isDryRun && !isJson()) {
@@ -153,6 +167,9 @@ public final class ConfigImportCommand extends ServerCommand {
         }
         result.getLeftOutList().forEach(each -> table.row("", "", "left out", each));
         print(result, table, out);
+        if (isDryRun && !isJson()) {
+            out.println("Dry run: " + counts(result) + '.');
+        }
         if (result.getConfigsList().stream().anyMatch(each -> !each.getProblem().isEmpty())) {
             throw new CommandException(
                     "nothing was imported, because some entries were rejected. Fix them, or use --force");
@@ -161,6 +178,16 @@ public final class ConfigImportCommand extends ServerCommand {
             throw new CommandException("nothing was imported, because some configurations exist already with different"
                     + " content. Use --existing skip or --existing replace");
         }
+    }
+
+    /** Such as "2 added, 1 unchanged". */
+    private static String counts(ImportConfigsResponse result) {
+        Map<String, Integer> counts = new TreeMap<>();
+        result.getConfigsList()
+                .forEach(each -> counts.merge(each.getDeleted() ? "skipped" : effect(each), 1, Integer::sum));
+        return counts.entrySet().stream()
+                .map(each -> each.getValue() + " " + each.getKey())
+                .collect(Collectors.joining(", "));
     }
 
     private static String effect(ImportedConfig config) {

@@ -95,10 +95,19 @@ abstract class SingleConfigCommand extends ServerCommand {
     /** Publishes a content, and prints the result with its warnings. Returns the revision. */
     final long publish(Connection server, PublishConfigRequest request, PrintWriter out) {
         WriteReport report = new WriteReport(this, server, key());
-        PublishConfigResponse published = server.configs().publish(request);
+        PublishConfigResponse published = send(server, request);
         warn(published.getCheck());
         report.published(published, request.getContent(), out);
         return published.getRevision();
+    }
+
+    final PublishConfigResponse send(Connection server, PublishConfigRequest request) {
+        return mayQuoteContent() ? server.configs().publish(request) : UnquotedPublish.send(server, request);
+    }
+
+    /** Whether messages may quote what the command publishes. They may if the user has supplied it. */
+    boolean mayQuoteContent() {
+        return true;
     }
 
     /** Prints the warnings of a check, and says if nothing was checked. */

@@ -51,15 +51,31 @@ class ConfigAsCodeTest {
         assertThat(apply(0, "one")).contains("No changes.");
         apply(0, "one --dry-run");
         write("one/a.yaml", "a: 2\n");
-        assertThat(apply(3, "one --dry-run")).contains("-a: 1\n+a: 2\n").doesNotContain("b: 1");
+        assertThat(apply(3, "one --dry-run")).contains("a.yaml", "1 change").doesNotContain("a: 1", "a: 2");
+        assertThat(apply(3, "one --dry-run --diff")).contains("-a: 1\n+a: 2\n").doesNotContain("b: 1");
         assertThat(apply(3, "one --dry-run --no-diff") + apply(3, "one --dry-run --no-diff --json"))
                 .doesNotContain("a: 1", "a: 2");
         assertThat(all()).isEqualTo(before);
 
         String unchanged = server.run(0, "config get b.yaml -g PAY --json");
-        assertThat(apply(0, "one -m abc123")).contains("-a: 1\n+a: 2\n", "Applied 1 change");
+        assertThat(apply(0, "one --diff -m abc123")).contains("-a: 1\n+a: 2\n", "Applied 1 change");
         assertThat(server.run(0, "config get a.yaml --json")).contains("a: 2", "abc123", "\"type\":\"yaml\"");
         assertThat(server.run(0, "config get b.yaml -g PAY --json")).isEqualTo(unchanged);
+    }
+
+    @Test
+    void aDryRunOfAnImportShowsNamesAndCountsAndTheDifferencesOnRequest() throws IOException {
+        applyTwoFiles();
+        write("one/a.yaml", "a: 2\n");
+        write("one/c.yaml", "c: 1\n");
+        String line = "config import --dry-run --existing replace " + folder.resolve("one");
+
+        assertThat(server.run(0, line))
+                .contains("a.yaml", "Dry run: 1 added, 1 replaced, 1 unchanged.")
+                .doesNotContain("a: 1", "a: 2");
+        assertThat(server.run(0, line + " --diff"))
+                .contains("-a: 1\n+a: 2\n", "--- /dev/null", "+c: 1\n")
+                .doesNotContain("b: 1");
     }
 
     @Test
@@ -78,7 +94,7 @@ class ConfigAsCodeTest {
         assertThat(all()).isEqualTo(before);
 
         Files.delete(folder.resolve("one/PAY/b.yaml"));
-        assertThat(apply(3, "one --force --prune --dry-run")).contains("@@ -0,0 +1,1 @@", "@@ -1,1 +0,0 @@");
+        assertThat(apply(3, "one --force --prune --dry-run --diff")).contains("@@ -0,0 +1,1 @@", "@@ -1,1 +0,0 @@");
         assertThat(apply(0, "one --force --prune")).contains("Applied 3 changes");
     }
 
@@ -108,7 +124,7 @@ class ConfigAsCodeTest {
         write("one/b.yaml", "password: !SECRET x");
         write("one/c.json", "{\"password\": SECRET}");
 
-        assertThat(apply(1, "one --no-diff") + apply(1, "one --no-diff --json"))
+        assertThat(apply(1, "one") + apply(1, "one --json"))
                 .contains("line 1, column 11")
                 .doesNotContain("SECRET");
     }
@@ -123,7 +139,7 @@ class ConfigAsCodeTest {
         String before = all();
 
         apply(3, "one --dry-run");
-        assertThat(apply(1, "one --force --take-over"))
+        assertThat(apply(1, "one --force --take-over --diff"))
                 .contains("-a: hotfix", "changed since the last apply", "by admin", "deleted since the last apply");
         assertThat(all()).isEqualTo(before);
         assertThat(apply(0, "one --overwrite")).contains("Applied 3 changes");
