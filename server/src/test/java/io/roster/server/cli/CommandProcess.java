@@ -34,6 +34,16 @@ public final class CommandProcess implements AutoCloseable {
     public record Result(int exitCode, String out, String err) {}
 
     public CommandProcess(Path folder, Map<String, String> variables) throws IOException {
+        this(folder, variables, ProcessBuilder.Redirect.INHERIT);
+    }
+
+    /** @param log gets what bypasses the writer for errors, such as the lines of loggers */
+    CommandProcess(Path folder, Map<String, String> variables, ProcessBuilder.Redirect log) throws IOException {
+        process =
+                java(folder, variables, CommandProcess.class).redirectError(log).start();
+    }
+
+    static ProcessBuilder java(Path folder, Map<String, String> variables, Class<?> main) {
         ProcessBuilder java = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx128m",
@@ -42,13 +52,12 @@ public final class CommandProcess implements AutoCloseable {
                         "-Xlog:disable",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        CommandProcess.class.getName())
-                .directory(folder.toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT);
+                        main.getName())
+                .directory(folder.toFile());
         java.environment().keySet().removeIf(name -> name.startsWith("ROSTER_"));
         java.environment().put("XDG_CONFIG_HOME", folder.toString());
         java.environment().putAll(variables);
-        process = java.start();
+        return java;
     }
 
     /** Runs a command. Spaces separate its words. A last word {@code <FILE} or {@code >FILE} redirects, as in a shell. */
