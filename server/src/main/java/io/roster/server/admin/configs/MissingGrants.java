@@ -48,7 +48,11 @@ public final class MissingGrants {
     private final OtherServers others;
     private final Question<MissingGrantsRequest, MissingGrantsResult> question;
 
-    /** @param silentMembers those whose listeners are missing */
+    /**
+     * The listeners that lack the grant for sealed content.
+     *
+     * @param silentMembers those whose listeners are missing
+     */
     public record Denied(List<MissingGrant> configs, List<String> silentMembers) {}
 
     public MissingGrants(
