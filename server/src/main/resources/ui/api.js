@@ -28,6 +28,7 @@ export function forgetCalls() {
 }
 
 export class CallError extends Error {
+  /** @param {string} code @param {string} message @param {{ code?: string }} [coded] */
   constructor(code, message, coded = undefined) {
     super(message);
     this.code = code;

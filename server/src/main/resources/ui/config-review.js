@@ -3,6 +3,7 @@
 
 // The confirmation of each change of a configuration: the diff, the recipients and a reason.
 import { html, useState } from './preact.js';
+import { CallError } from './api.js';
 import { Warnings } from './config-check.js';
 import { Recipients } from './config-listeners.js';
 import { ownRevision, useContent } from './config-versions.js';
@@ -37,7 +38,7 @@ export function Review({
       onClose();
     } catch (failure) {
       setState({ error: failure });
-      if (failure.coded?.code === 'FIRST_SEALED_VALUE') setMayForce(true);
+      if (failure instanceof CallError && failure.coded?.code === 'FIRST_SEALED_VALUE') setMayForce(true);
     }
     config.reload();
   };
