@@ -3,9 +3,9 @@
 
 // One change goes from one namespace to another as a draft, gets a sealed value, and is found in the audit log.
 import assert from 'node:assert/strict';
-import { checkAccessibility, click, open, page, see, shot } from './browser.mjs';
+import { base, checkAccessibility, click, open, page, see, shot } from './browser.mjs';
 import { publishDraft } from './editing.mjs';
-import { api, get, logIn, put } from './secured.mjs';
+import { api, authorization, get, logIn, put } from './secured.mjs';
 
 const dialog = page.getByRole('dialog');
 async function choose(dataId, source, target) {
@@ -62,7 +62,28 @@ await shot('seal');
 await page.keyboard.press('Enter');
 await see('+ password: roster-sealed.v1.');
 assert.doesNotMatch(await page.evaluate(() => document.body.textContent + JSON.stringify(localStorage)), /sesame/);
-await publishDraft(page);
+
+// A listener without the secrets grant stops the first sealed value, until the operator publishes it anyway.
+const listener = new AbortController();
+const { md5 } = await get('prod', 'missing.yaml');
+const poll = fetch(`${base}/nacos/v1/cs/configs/listener`, {
+  method: 'POST',
+  headers: { authorization, 'Long-Pulling-Timeout': '120000' },
+  body: new URLSearchParams({ 'Listening-Configs': `missing.yaml\x02DEFAULT_GROUP\x02${md5}\x02prod\x01` }),
+  signal: listener.signal,
+}).catch(() => {});
+while (!(await api('Config/ListListeners', { key: { namespace: 'prod', dataId: 'missing.yaml' } })).listeners) {
+  await page.waitForTimeout(50);
+}
+await click('Publish');
+await dialog.getByRole('button', { name: 'Publish', exact: true }).click();
+await see('cannot get its first sealed value');
+assert.equal((await get('prod', 'missing.yaml')).content, 'limit: 3\n');
+await dialog.getByLabel('Publish anyway').check();
+await dialog.getByRole('button', { name: 'Publish', exact: true }).click();
+await dialog.waitFor({ state: 'detached' });
+listener.abort();
+await poll;
 assert.match((await get('prod', 'missing.yaml')).content, /^limit: 3\npassword: roster-sealed\.v1\.\S+$/);
 
 await open('audit');
