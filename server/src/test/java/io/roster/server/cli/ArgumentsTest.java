@@ -46,7 +46,7 @@ class ArgumentsTest {
             "Durations(\\.|::)(millis|in)\\b"));
 
     private static final List<String> THE_PLACE =
-            List.of("FileArgument", "InputFile", "OutputFile", "TimeArgument", "DurationOptions");
+            List.of("FileAccess", "FileArgument", "InputFile", "OutputFile", "TimeArgument", "DurationOptions");
 
     private static final List<String> USERS_OF_OTHER_FILES = List.of(
             // Files of Roster and of the system.
