@@ -98,6 +98,9 @@ final class Link {
     /** Whether the member has answered on the present connection. */
     private boolean isConnected;
 
+    /** Whether TLS fails at its port. It may then serve clients, although the run that this server knew has ended. */
+    private boolean isUntrusted;
+
     Link(Member member, MemberTransport transport, LinkContext context) {
         this.member = member;
         this.transport = transport;
@@ -157,6 +160,9 @@ final class Link {
         } else if (wasDirect && ending == MemberTransport.Ending.REJECTED) {
             runs.lost().onReached();
         }
+        if (wasDirect && ending != MemberTransport.Ending.UNKNOWN) {
+            isUntrusted = !isConnected && ending == MemberTransport.Ending.UNTRUSTED;
+        }
         if (wasDirect && ending != MemberTransport.Ending.UNREACHABLE) {
             acceptedMs = loop.nowMs();
         }
@@ -203,6 +209,7 @@ final class Link {
         runs.onStart(start);
         receiver.digests().clear();
         isConnected = true;
+        isUntrusted = false;
 
         reports.use(calls.first());
 
@@ -441,7 +448,7 @@ final class Link {
                 ? MemberView.State.CONNECTED
                 : isConnected && calls.route() == null
                         ? MemberView.State.COPYING
-                        : runs.lost().hasEnded() ? MemberView.State.ENDED : MemberView.State.LOST;
+                        : runs.lost().hasEnded() && !isUntrusted ? MemberView.State.ENDED : MemberView.State.LOST;
         long nowMs = loop.nowMs();
         return new MemberView(
                 member.name(),

@@ -37,6 +37,8 @@ public interface MemberTransport {
         ENDED,
         /** It works, but does not accept this server. It may do so later. */
         REJECTED,
+        /** TLS has failed. A process has the port, but it has not proved that it is the member. */
+        UNTRUSTED,
         /** No connection could be opened, as in a network partition, or if its address is gone. It may still work. */
         UNREACHABLE,
         /** It may still work. */

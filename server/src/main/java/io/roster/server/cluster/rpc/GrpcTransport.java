@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cluster.rpc;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.EvictingQueue;
 import com.google.common.net.InetAddresses;
 import io.grpc.CallOptions;
@@ -41,6 +42,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Opens calls to another member over gRPC. Thread: any. */
@@ -342,11 +344,17 @@ public final class GrpcTransport implements MemberTransport {
             return switch (ConnectFailure.of(status.getCause())) {
                 case REFUSED -> MemberTransport.Ending.ENDED;
                 case TIMEOUT, NO_ROUTE -> MemberTransport.Ending.UNREACHABLE;
-                case RESET, LOCAL, OTHER ->
-                    REJECTIONS.contains(status.getCode())
-                            ? MemberTransport.Ending.REJECTED
-                            : MemberTransport.Ending.UNKNOWN;
+                case RESET, LOCAL, OTHER -> endingOfAcceptedCall(status);
             };
+        }
+
+        private static MemberTransport.Ending endingOfAcceptedCall(Status status) {
+            if (REJECTIONS.contains(status.getCode())) {
+                return MemberTransport.Ending.REJECTED;
+            }
+            return Throwables.getCausalChain(status.asException()).stream().anyMatch(SSLException.class::isInstance)
+                    ? MemberTransport.Ending.UNTRUSTED
+                    : MemberTransport.Ending.UNKNOWN;
         }
 
         /** The two usual reasons are that a member has not started yet, and that it stops. */

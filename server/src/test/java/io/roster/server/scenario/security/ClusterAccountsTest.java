@@ -24,6 +24,7 @@ import io.roster.server.cli.CommandProcess;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.fixture.Ports;
+import io.roster.server.fixture.TestCertificates;
 import io.roster.server.fixture.client.Peer;
 import io.roster.server.fixture.client.ReceivedStream;
 import io.roster.server.fixture.server.Site;
@@ -218,6 +219,27 @@ class ClusterAccountsTest extends Sites {
     }
 
     @Test
+    void aStoppedMemberCountsAgainWhenItRunsWithAnUntrustedCertificate() throws IOException {
+        TestCertificates authority = new TestCertificates("Roster tests");
+        settings.put(Setting.CLUSTER_CA, authority.certificateIn(folder.resolve("ca.pem")));
+        settings.put(Setting.ALLOW_PLAIN_TEXT, true);
+        useCertificateOf(authority, "trusted");
+        List<Site> members = startAll();
+        members.get(2).close();
+        awaitState(members.get(0), MemberView.State.ENDED);
+
+        useCertificateOf(new TestCertificates("Others"), "untrusted");
+        Site untrusted = start(2).get(0);
+        awaitState(members.get(0), MemberView.State.LOST);
+        awaitQuorum(members.subList(0, 2));
+
+        assertRejected(() -> deleteToken(members.get(0), "script"), "UNAVAILABLE", "revocation is stored", name(2));
+        assertThat(accepts(untrusted, leaked)).isTrue();
+        untrusted.close();
+        awaitState(members.get(0), MemberView.State.ENDED);
+    }
+
+    @Test
     void eachCommandThatRevokesExitsWithOneBesideALostMember() throws IOException {
         Site asked = startBesideALostMember().get(0);
         setUser(asked, "bob");
@@ -354,9 +376,20 @@ class ClusterAccountsTest extends Sites {
         opened(new ServerSocket(ports.get(2), 1_000, InetAddress.getLoopbackAddress()));
         List<Site> members = start(0, 1);
         awaitQuorum(members);
-        Site.eventually(() -> assertThat(members.get(0).parts().members().all())
-                .anyMatch(each -> each.state() == MemberView.State.LOST));
+        awaitState(members.get(0), MemberView.State.LOST);
         return members;
+    }
+
+    /** Waits until the third member has this state. */
+    private void awaitState(Site observer, MemberView.State state) {
+        Site.eventually(() -> assertThat(observer.parts().members().all())
+                .anyMatch(each -> each.name().equals(name(2)) && each.state() == state));
+    }
+
+    private void useCertificateOf(TestCertificates authority, String name) {
+        TestCertificates.Issued issued = authority.issue("CN=member");
+        settings.put(Setting.TLS_CERT, issued.certificateIn(folder.resolve(name + ".pem")));
+        settings.put(Setting.TLS_KEY, issued.keyIn(folder.resolve(name + ".key")));
     }
 
     private static void awaitQuorum(List<Site> members) {
