@@ -27,6 +27,9 @@ record ServerCertificate(Path file, List<X509Certificate> chain, PrivateKey key)
     /** The JDK's default for {@code jdk.certpath.disabledAlgorithms}. */
     private static final int MIN_RSA_BITS = 1_024;
 
+    /** The bit in the key usage; RFC 5280, 4.2.1.3. */
+    private static final int DIGITAL_SIGNATURE = 0;
+
     /** The extended key usages of RFC 5280, 4.2.1.12. */
     private static final List<String> SERVER_AND_CLIENT_AUTH = List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
 
@@ -75,6 +78,10 @@ record ServerCertificate(Path file, List<X509Certificate> chain, PrivateKey key)
         if (key instanceof RSAKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
             throw keyFile.unusable(
                     "has a key of " + rsa.getModulus().bitLength() + " bits, which the other members reject", expected);
+        }
+        boolean[] keyUsage = chain.get(0).getKeyUsage();
+        if (keyUsage != null && !keyUsage[DIGITAL_SIGNATURE]) {
+            throw certificateFile.unusable("has a key usage that the other members reject", "digitalSignature");
         }
         List<String> usages;
         try {

@@ -15,7 +15,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,34 +47,54 @@ class MemberKeysTest {
 
     @Test
     void aCertificateOnlyForServersFailsTheStart() throws Exception {
-        RosterServer.Builder server = serverWith("EC", 256, KeyPurposeId.id_kp_serverAuth);
+        RosterServer.Builder server = serverWith("EC", 256, purposes(KeyPurposeId.id_kp_serverAuth));
 
         assertThatThrownBy(() -> startAsMember(server))
                 .isInstanceOf(UnusableFileException.class)
                 .hasMessageContainingAll("tls-cert", "both serverAuth and clientAuth");
     }
 
+    @Test
+    void aKeyThatMayNotSignFailsTheStart() throws Exception {
+        RosterServer.Builder server = serverWith("RSA", 2048, usage(KeyUsage.keyEncipherment));
+
+        assertThatThrownBy(() -> startAsMember(server))
+                .isInstanceOf(UnusableFileException.class)
+                .hasMessageContainingAll("tls-cert", "digitalSignature");
+    }
+
     @ParameterizedTest
     @CsvSource({"EC, 256", "EC, 384", "RSA, 2048"})
     void aMemberStartsWithTheKeysOfTheManual(String algorithm, int bits) throws Exception {
-        RosterServer.Builder server =
-                serverWith(algorithm, bits, KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth);
+        RosterServer.Builder server = serverWith(
+                algorithm,
+                bits,
+                usage(KeyUsage.digitalSignature),
+                purposes(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth));
 
         assertThatCode(() -> startAsMember(server)).doesNotThrowAnyException();
     }
 
     @Test
     void aStandaloneServerNeedsNeither() throws Exception {
-        RosterServer.Builder server = serverWith("EC", 521, KeyPurposeId.id_kp_serverAuth);
+        RosterServer.Builder server = serverWith("EC", 521, purposes(KeyPurposeId.id_kp_serverAuth));
 
         assertThatCode(() -> server.start().close()).doesNotThrowAnyException();
     }
 
-    private RosterServer.Builder serverWith(String algorithm, int bits, KeyPurposeId... purposes)
+    private static Extension usage(int bits) throws IOException {
+        return Extension.create(Extension.keyUsage, true, new KeyUsage(bits));
+    }
+
+    private static Extension purposes(KeyPurposeId... purposes) throws IOException {
+        return Extension.create(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
+    }
+
+    private RosterServer.Builder serverWith(String algorithm, int bits, Extension... extensions)
             throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         generator.initialize(bits);
-        TestCertificates.Issued issued = authority.issue("CN=member", generator.generateKeyPair(), purposes);
+        TestCertificates.Issued issued = authority.issue("CN=member", generator.generateKeyPair(), extensions);
         return RosterServer.builder()
                 .port(0)
                 .set(Setting.SHUTDOWN_GRACE, 0)
