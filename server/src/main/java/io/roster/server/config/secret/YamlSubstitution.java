@@ -13,6 +13,7 @@ import java.nio.CharBuffer;
 import java.util.Iterator;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
@@ -25,6 +26,10 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * {@link Work}.
  */
 final class YamlSubstitution {
+    /** YAML 1.1, which Spring Boot reads, also ends a comment at these three characters. */
+    private static final Pattern AFTER_OLD_LINE_BREAK = Pattern.compile(
+            "[\\u0085\\u2028\\u2029][^\\u0085\\u2028\\u2029\\r\\n]*?" + Pattern.quote(SealedValues.PREFIX));
+
     private YamlSubstitution() {}
 
     static void write(String content, UnaryOperator<String> decrypt, Rewriter out) throws IOException {
@@ -43,10 +48,10 @@ final class YamlSubstitution {
                     int to = scalar.getEndMark().orElseThrow().getIndex();
                     int start = content.offsetByCodePoints(copiedChars, from - copiedCodePoints);
                     if (isBlock(scalar) && beginsLine(content, start)) {
-                        out.copy(content, copiedChars, start - mark.getColumn());
+                        copy(content, copiedChars, start - mark.getColumn(), out);
                         out.write(indentation.before(mark, start));
                     } else {
-                        out.copy(content, copiedChars, start);
+                        copy(content, copiedChars, start, out);
                     }
                     copiedChars = content.offsetByCodePoints(start, to - from);
                     copiedCodePoints = to;
@@ -66,7 +71,16 @@ final class YamlSubstitution {
             throw new IllegalArgumentException(ConfigSyntax.placeIn(ConfigSyntax.problem(mistake))
                     + "a syntax error (expected: valid yaml around sealed values)");
         }
-        out.copy(content, copiedChars, content.length());
+        copy(content, copiedChars, content.length(), out);
+    }
+
+    /** Copies text in which a sealed value can only be part of a comment. */
+    private static void copy(String content, int from, int to, Rewriter out) throws IOException {
+        if (AFTER_OLD_LINE_BREAK.matcher(content).region(from, to).find()) {
+            throw new IllegalArgumentException("a comment has U+0085, U+2028 or U+2029 before a sealed value, and some"
+                    + " parsers end the comment there (expected: an ordinary line break, or none)");
+        }
+        out.copy(content, from, to);
     }
 
     private static int blanksAt(String content, int start) {

@@ -5,6 +5,7 @@ package io.roster.server.config.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -230,6 +231,17 @@ class SealedValuesTest {
                 .withMessageContaining(message)
                 .withMessageNotContaining("hunter2");
         assertThat(SealedValues.find(fill(template), type, "app")).containsExactly(SEALED);
+    }
+
+    @Test
+    void aYamlCommentThatSomeParsersEndEarlyHidesNoValue() {
+        for (int lineBreak : List.of(0x85, 0x2028, 0x2029)) {
+            String content = "# c" + Character.toString(lineBreak) + "a: " + SEALED + "\n";
+
+            assertThat(SealedValues.find(content, "yaml", "a.yaml")).containsExactly(SEALED);
+            assertThatThrownBy(() -> SealedValues.open(content, "yaml", "a.yaml", value -> "secret"))
+                    .hasMessageContaining("some parsers end the comment there");
+        }
     }
 
     @Test
