@@ -57,9 +57,10 @@ public final class DnsSetup {
         return namespace -> named.contains(namespace) && !hidden.contains(namespace);
     }
 
-    /** A pattern would match nothing, and so leave visible what the operator meant to hide. */
+    /** A pattern or an empty name would match nothing, and so leave visible what the operator meant to hide. */
     private Set<String> namespaces(Setting setting) {
-        if (values.text(setting).contains(ALL)) {
+        if (values.text(setting).contains(ALL)
+                || (isSet(setting) && values.parts(setting).stream().allMatch(String::isEmpty))) {
             throw ConfigException.of(setting, values.text(setting), setting.range());
         }
         return Set.copyOf(values.parts(setting));

@@ -86,8 +86,12 @@ class SecuredDnsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"shop-*, '', dns-namespaces: shop-*", "'', pay*, dns-hidden-namespaces: pay*"})
-    void aPatternIsRejected(String shown, String hidden, String error) {
+    @CsvSource({
+        "shop-*, '', dns-namespaces: shop-*",
+        "'', pay*, dns-hidden-namespaces: pay*",
+        "'', ',', 'dns-hidden-namespaces: ,'"
+    })
+    void aPatternOrAListWithoutNamesIsRejected(String shown, String hidden, String error) {
         assertThatThrownBy(() -> start(shown, hidden)).hasMessageStartingWith(error);
     }
 
