@@ -65,7 +65,8 @@ public final class ConfigCache {
             undecrypted.remove(name);
         } else if (undecrypted.size() < MAX_WARNINGS && undecrypted.add(name)) {
             log.warn(
-                    "{} has sealed values that were not decrypted; to use them, give this client's user or token the secrets grant",
+                    "{} has a sealed value that was not decrypted. That is harmless in a comment. Otherwise the server"
+                            + " needs --users and --secret-keys, and this client needs the secrets grant",
                     name);
         }
     }
