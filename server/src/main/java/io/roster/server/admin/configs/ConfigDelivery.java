@@ -154,7 +154,12 @@ public final class ConfigDelivery {
     /** Whether it is known by now that the caller is denied a version. */
     public boolean isDenied(Caller caller, ResolvedConfig wanted) {
         ConfigEntry entry = wanted.entry();
-        return entry != null && lacksGrant(caller, entry.key()) && hasResult(needsGrant(wanted), true);
+        return entry != null && lacksGrant(caller, entry.key()) && isKnownAsSealed(wanted);
+    }
+
+    /** Whether it is known by now that {@link #needsGrant} holds. */
+    public boolean isKnownAsSealed(ResolvedConfig wanted) {
+        return hasResult(needsGrant(wanted), true);
     }
 
     private static boolean hasResult(CompletableFuture<Boolean> future, boolean result) {

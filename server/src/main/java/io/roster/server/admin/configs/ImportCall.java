@@ -187,7 +187,8 @@ public record ImportCall(
             case SKIPPED, STAYS_DELETED, UNCHANGED ->
                 new ConfigCheck(item.dataId(), item.content(), item.attributes(), null, source, false);
         };
-        ConfigCheck.Result result = request.getForce() ? check.skip() : check.run();
+        ConfigCheck.Result found = request.getForce() ? check.skip() : check.run();
+        ConfigCheck.Result result = request.getHideContents() ? found.withoutContent() : found;
         if (!request.getCheckOnly()) {
             result.orReject("archive", item.group() + '/' + item.dataId());
         }

@@ -147,7 +147,7 @@ final class ConfigFollower {
     private void followOn(Connection server, BooleanSupplier isDone) throws IOException, InterruptedException {
         ConfigWatch current = new ConfigWatch(server, request);
         boolean isReporting = needsReports();
-        current.start(afterRevision, delivered == null ? 0 : delivered.getRevision(), isReporting);
+        current.start(afterRevision, delivered == null ? 0 : delivered.getRevision(), isReporting, !file.isStandard());
         watch = current;
         boolean owesReport = false;
         while (!isDone.getAsBoolean()) {

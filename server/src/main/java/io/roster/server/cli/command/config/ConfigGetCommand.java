@@ -147,7 +147,7 @@ public final class ConfigGetCommand extends SingleConfigCommand {
     /** Why a version must not be delivered with its ciphertext, or an empty string. */
     private String ciphertextProblem(Configuration config) {
         String name = key().getDataId();
-        if (config.getLacksSecretsGrant()) {
+        if (decrypts && config.getLacksSecretsGrant()) {
             return "permission denied: " + name + " has sealed values, and your user or token lacks the secrets grant"
                     + " for it";
         }

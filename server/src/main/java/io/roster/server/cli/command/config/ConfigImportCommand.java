@@ -13,6 +13,7 @@ import io.roster.server.cli.command.common.InputFile;
 import io.roster.server.cli.command.common.NamespaceOption;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
+import io.roster.server.cli.command.common.Terminal;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.archive.ConfigArchive;
 import io.roster.server.config.archive.FileFilter;
@@ -86,8 +87,6 @@ public final class ConfigImportCommand extends ServerCommand {
         }
         if (!isDryRun) {
             invocation.warnOfIgnored("without --dry-run", "--diff");
-        } else if (isJson()) {
-            invocation.warnOfIgnored("with --json or --output", "--diff");
         }
         // The variable must not merge the groups of an export.
         String group = invocation.has("--group") ? groupOption : "";
@@ -97,6 +96,7 @@ public final class ConfigImportCommand extends ServerCommand {
                 .setSourceNamespace(sourceNamespace)
                 .setExisting(ExistingConfigs.valueOf("EXISTING_CONFIGS_" + existing.toUpperCase(Locale.ROOT)))
                 .setCheckOnly(isDryRun)
+                .setHideContents(isDryRun && !showsDiff && !Terminal.isInteractive())
                 .setStrict(true)
                 .setListUnusable(true)
                 .setForce(isForced);

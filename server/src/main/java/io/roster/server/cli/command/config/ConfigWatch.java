@@ -39,8 +39,11 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
         this.request = request;
     }
 
-    /** @param reports whether the server may wait for a {@link #report} on each version */
-    void start(long afterRevision, long deliveredRevision, boolean reports) {
+    /**
+     * @param reports whether the server may wait for a {@link #report} on each version
+     * @param rejectsSealed whether the target cannot use ciphertext
+     */
+    void start(long afterRevision, long deliveredRevision, boolean reports, boolean rejectsSealed) {
         ConfigGrpc.newStub(calls.getChannel())
                 .watch(
                         WatchConfigsRequest.newBuilder()
@@ -52,6 +55,7 @@ final class ConfigWatch implements StreamObserver<ConfigEvent> {
                                 .setResyncRevision(deliveredRevision)
                                 .setProcess(request.getProcess())
                                 .setDecrypt(request.getDecrypt())
+                                .setRejectsSealed(rejectsSealed)
                                 .setHandlesOutdatedLogin(true)
                                 .setWatchId(reports ? id : 0)
                                 .build(),

@@ -142,6 +142,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         ConfigClient client = listener.client();
         if (wanted.getDecrypt()) {
             secrets.enable(wanted.getIgnoresCiphertext());
+        } else if (wanted.getRejectsSealed()) {
+            secrets.denyAll();
         }
         memory.add(Budget.bytes(client.labels())
                 + 2L * client.process().length()

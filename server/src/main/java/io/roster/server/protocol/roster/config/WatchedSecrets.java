@@ -36,6 +36,9 @@ final class WatchedSecrets {
     /** Whether the application uses a version although it is denied. */
     private volatile boolean ignoresCiphertext;
 
+    /** Whether the caller can use neither plain text nor ciphertext, whatever its grants. */
+    private volatile boolean rejectsSealed;
+
     WatchedSecrets(ConfigDelivery delivery, Caller caller) {
         this.delivery = delivery;
         this.caller = caller;
@@ -46,27 +49,34 @@ final class WatchedSecrets {
         grants = delivery.secretGrants(caller);
     }
 
+    void denyAll() {
+        rejectsSealed = true;
+    }
+
     boolean decrypts(ResolvedConfig wanted) {
         return grants != null && delivery.decryptsFor(caller, wanted.entry());
     }
 
     /** Whether sealed values are either decrypted or denied, so that each event depends on its content. */
     boolean dependsOnGrant() {
-        return grants != null && delivery.checksGrants();
+        return (grants != null || rejectsSealed) && delivery.checksGrants();
     }
 
-    /** For a version that is not decrypted. A caller that has not asked for decryption is denied nothing. */
+    /** For a version that is not decrypted. A caller that has asked for the stored content is denied nothing. */
     CompletableFuture<Boolean> isDenied(ResolvedConfig wanted) {
-        return grants == null ? CompletableFuture.completedFuture(false) : delivery.needsGrant(wanted);
+        return dependsOnGrant() ? delivery.needsGrant(wanted) : CompletableFuture.completedFuture(false);
     }
 
     /** Whether the caller wants the plain text of a stored configuration, and would not get it. */
     boolean lacksGrant(ConfigKey stored) {
-        return needsPlainText() && delivery.lacksGrant(caller, stored);
+        return rejectsSealed ? delivery.checksGrants() : needsPlainText() && delivery.lacksGrant(caller, stored);
     }
 
     /** See {@link ConfigDelivery#describe}. */
     ListeningClient describeUnreported(ResolvedConfig wanted, ListeningClient listener) {
+        if (rejectsSealed && delivery.isKnownAsSealed(wanted)) {
+            return listener.rejecting(wanted.revision(), "it has not asked for the decryption of sealed values");
+        }
         return needsPlainText() ? delivery.describe(caller, wanted, listener) : listener;
     }
 

@@ -127,6 +127,11 @@ class ConfigAsCodeTest {
         assertThat(apply(1, "one") + apply(1, "one --json"))
                 .contains("line 1, column 11")
                 .doesNotContain("SECRET");
+        String line = "config import --dry-run " + folder.resolve("one");
+        assertThat(server.run(1, line) + server.run(1, line + " --json"))
+                .contains("line 1, column 11")
+                .doesNotContain("SECRET");
+        assertThat(server.run(1, line + " --json --diff")).contains("SECRET");
     }
 
     @Test

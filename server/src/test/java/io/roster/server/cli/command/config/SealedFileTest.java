@@ -96,6 +96,18 @@ class SealedFileTest {
         eventually(() -> assertThat(file).hasContent("password: next"));
     }
 
+    @Test
+    void aFollowerWithoutDecryptCountsAsLackingTheGrant() throws IOException {
+        server.grantReader("read * +secrets");
+        follow("", false);
+        String put = "config put db.yaml " + server.file("password: " + sealed);
+
+        assertThat(server.run(1, put)).contains("cannot get its first sealed value");
+        assertThat(server.run(3, put + " --force --wait")).contains("rejected");
+
+        assertThat(file).hasContent("password: plain");
+    }
+
     private void follow(String options, boolean hasCommand) throws IOException {
         server.put("db.yaml", "password: plain");
         List<String> words = server.arguments("reader", GET + "file --follow " + options);
