@@ -74,6 +74,8 @@ class SealedFileTest {
 
         server.put("db.yaml --force", "password: " + sealed);
         eventually(() -> assertThat(listeners()).contains("STATE_REJECTED", "secrets grant"));
+        // The server knows the outcome before the follower has handled the version.
+        eventually(() -> assertThat(folder.resolve("err")).content().contains("is rejected: permission denied"));
         assertThat(file).hasContent("password: plain");
 
         server.grantReader("read * +secrets");
