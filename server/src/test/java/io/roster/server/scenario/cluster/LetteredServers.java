@@ -125,6 +125,8 @@ abstract class LetteredServers {
             own.putAll(Map.of(
                     Setting.DNS_PORT,
                     0,
+                    Setting.DNS_NAMESPACES,
+                    "*",
                     Setting.WARM_START,
                     savesState,
                     Setting.DURABLE,
