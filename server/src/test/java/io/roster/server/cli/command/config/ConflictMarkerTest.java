@@ -68,7 +68,8 @@ class ConflictMarkerTest {
 
         for (Path file : List.of(export, ofNacos1, dump)) {
             server.nextNamespace();
-            assertThat(server.run(0, "config import --dry-run " + file)).contains("merge conflict");
+            assertThat(server.run(0, "config import --dry-run " + file)).contains("db.properties: line 2");
+            assertThat(server.run(0, "config import --dry-run --diff " + file)).contains("merge conflict");
             assertThat(server.run(0, "config import " + file)).contains("db.properties: line 2", "merge conflict");
             assertThat(server.run(0, "config get db.properties")).isEqualTo(MERGE);
         }
