@@ -3,7 +3,6 @@
 package io.roster.server;
 
 import io.roster.proto.storage.v1.Record;
-import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.client.EarlierState;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.loop.EventLoop;
@@ -11,7 +10,6 @@ import io.roster.server.node.RegistryNode;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.storage.raft.DurableCommands;
 import io.roster.server.storage.warmstart.SnapshotStore;
-import io.roster.server.storage.warmstart.UpgradeSnapshot;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.util.List;
@@ -66,7 +64,6 @@ final class SavedState implements AutoCloseable {
             return unsaved(fromMembers(node, durable, loop, known), directory.problem());
         }
         try {
-            UpgradeSnapshot.keep(config.dataDirectory(), ServerVersion.text());
             SnapshotStore store = new SnapshotStore(
                     config.dataDirectory(),
                     node.registry(),

@@ -16,7 +16,6 @@ import io.roster.server.security.tls.TlsFiles;
 import io.roster.server.settings.ConfigException;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
-import io.roster.server.storage.raft.DurableFiles;
 import io.roster.server.storage.raft.DurableLogView;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.storage.raft.LogPeers;
@@ -161,11 +160,11 @@ record ServerBase(
                 node.clients(),
                 config.configHistory(),
                 config.configMemory(),
-                (directory, applier) -> new UpgradeBackup(
-                                config.dataDirectory(),
-                                new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock),
-                                ServerVersion.text())
-                        .open(directory, applier, (path, receiver) -> RatisLog.open(path, receiver, peers.get())),
+                (directory, applier) -> UpgradeBackup.open(
+                        directory,
+                        ServerVersion.text(),
+                        applier,
+                        (path, receiver) -> RatisLog.open(path, receiver, peers.get())),
                 (directory, applier, isDamageAccepted) -> RatisLog.read(directory, applier, isDamageAccepted),
                 workers);
         if (config.cluster().members() != null) {

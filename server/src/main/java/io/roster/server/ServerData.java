@@ -3,6 +3,7 @@
 package io.roster.server;
 
 import com.google.common.collect.Streams;
+import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.node.RegistryNode;
@@ -10,9 +11,13 @@ import io.roster.server.outcome.Problem;
 import io.roster.server.security.audit.AuditStore;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.storage.raft.DurableCommands;
+import io.roster.server.storage.raft.DurableFiles;
 import io.roster.server.storage.raft.DurableStore;
 import io.roster.server.storage.raft.Namespaces;
+import io.roster.server.storage.raft.UpgradeBackup;
+import io.roster.server.storage.raft.ratis.RatisLog;
 import io.roster.server.storage.warmstart.ClockStore;
+import io.roster.server.storage.warmstart.UpgradeSnapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,6 +43,7 @@ record ServerData(
         RegistryNode node = base.node();
         DurableStore store = base.durable();
         ChangeJournal journal;
+        saveForDowngrade(config);
         if (store != null) {
             // Only now, so that the log is closed while the other members can still be called.
             base.resources().add(store);
@@ -67,6 +73,18 @@ record ServerData(
                     .add(ClockStore.open(config.dataDirectory(), node.registry().clock(), base.workers()));
         }
         return new ServerData(base.durable(), commands, journal, saved, audit);
+    }
+
+    private static void saveForDowngrade(ServerConfig config) throws IOException {
+        if (config.isDurable()) {
+            UpgradeBackup.save(
+                    config.dataDirectory(),
+                    ServerVersion.text(),
+                    () -> new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock));
+        }
+        if (config.isWarmStart()) {
+            UpgradeSnapshot.keep(config.dataDirectory(), ServerVersion.text());
+        }
     }
 
     /** Whether this server lacks durable data that its cluster has, has had or may have. */

@@ -90,6 +90,11 @@ public final class DurableFiles {
         }
     }
 
+    /** Whether there is anything to back up: data of users in an undamaged log. */
+    boolean hasData(Path data) {
+        return UnusedLog.hasDataIn(DurableStore.directoryIn(data), reader);
+    }
+
     /**
      * Rejects the log of a server that has lost its data, or has not received it yet. Its backup would replace a good one,
      * and after its recovery the other members would copy it.

@@ -32,6 +32,17 @@ public final class UnusedLog implements CommandLog.Applier {
         }
     }
 
+    /** Whether a directory has a log with users' data that can be read. It writes nothing, so a full disk is no matter. */
+    static boolean hasDataIn(Path directory, DurableFiles.Reader reader) {
+        UnusedLog scan = new UnusedLog();
+        try {
+            reader.read(directory, scan, false);
+            return !scan.isUnused;
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
     /** Deletes a closed log if it is unused. It is renamed first, so that a crash leaves no part of it in place. */
     public static void discard(Path directory, DurableFiles.Reader reader) throws IOException {
         if (isIn(directory, reader)) {

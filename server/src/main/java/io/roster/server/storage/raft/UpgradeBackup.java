@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,36 +32,47 @@ public final class UpgradeBackup {
     /** Stands in place of a version after a restore. The restored file is a backup of that data already. */
     private static final String RESTORED = "restored";
 
-    private final Path data;
-    private final DurableFiles files;
-    private final String version;
+    private UpgradeBackup() {}
 
     /**
-     * @param data the data directory
-     * @param files copies the data
+     * Saves the backup if another version has opened the log last. Call it with the directory's lock, before the log is
+     * opened.
+     *
      * @param version this version of the server
+     * @param files asked only for a backup, because its classes take long to load
+     * @throws IOException if there is data, and its backup cannot be written; nothing was changed then
      */
-    public UpgradeBackup(Path data, DurableFiles files, String version) {
-        this.data = data;
-        this.files = files;
-        this.version = version;
-    }
-
-    /** Opens a log, after a backup if another version has opened it last. */
-    public CommandLog open(Path directory, CommandLog.Applier applier, CommandLog.Opener opener) throws IOException {
+    public static void save(Path data, String version, Supplier<DurableFiles> files) throws IOException {
+        Path directory = DurableStore.directoryIn(data);
         Path openedBy = directory.resolve(OPENED_BY);
         String last = versionIn(openedBy);
         boolean isDamaged = last.isEmpty() && Files.exists(openedBy);
         boolean keepsBackup = last.equals(RESTORED) || (isDamaged && Files.exists(data.resolve(BACKUP)));
-        boolean isNew = !last.equals(version);
-        if (isNew && !keepsBackup && Files.exists(directory.resolve(CommandLog.ROLE_FILE))) {
-            write(data.resolve(BACKUP));
+        if (!last.equals(version) && !keepsBackup && Files.exists(directory.resolve(CommandLog.ROLE_FILE))) {
+            write(data, files.get());
         }
+    }
+
+    /** Opens a log, and records that this version has opened it last. */
+    public static CommandLog open(Path directory, String version, CommandLog.Applier applier, CommandLog.Opener opener)
+            throws IOException {
+        Path openedBy = directory.resolve(OPENED_BY);
+        boolean isNew = !versionIn(openedBy).equals(version);
         CommandLog opened = opener.open(directory, applier);
         if (isNew) {
             AtomicFiles.replace(openedBy, draft -> PrivateFiles.write(draft, version.getBytes(StandardCharsets.UTF_8)));
         }
         return opened;
+    }
+
+    /** The error of a start that cannot save a file for a downgrade. */
+    public static IOException unsaved(Path file, IOException failure) {
+        return new IOException(
+                "the upgrade has stopped before it changed the data, because " + file + " could not be saved for a"
+                        + " downgrade: " + PrivateFiles.problem(failure)
+                        + ". Make room for a copy of the data on that disk,"
+                        + " and start again. Until then, you can start the former version",
+                failure);
     }
 
     /** The version in a marker file; empty if the file is missing or damaged. */
@@ -81,24 +93,34 @@ public final class UpgradeBackup {
         }
     }
 
-    /** A server that cannot write the backup starts all the same: its clients need it now. */
-    private void write(Path backup) throws IOException {
-        // Under its name, the former backup would pass for the new one if that cannot be written.
+    private static void write(Path data, DurableFiles files) throws IOException {
+        Path backup = data.resolve(BACKUP);
+        Path draft = data.resolve(BACKUP + ".new");
+        String content;
+        try {
+            content = files.backUp(data, draft);
+        } catch (IOException failure) {
+            if (files.hasData(data)) {
+                throw unsaved(backup, failure);
+            }
+            // Opening the log reports the damage, or copies the log from another member.
+            log.warn("there is no durable data that can be saved for a downgrade: {}", failure.getMessage());
+            retire(backup);
+            return;
+        }
+        retire(backup);
+        Files.move(draft, backup);
+        PrivateFiles.forceDirectoryOf(backup);
+        log.info(
+                "the durable data was written by another version of Roster; for a downgrade, saved {} to {}",
+                content,
+                backup);
+    }
+
+    /** Under its name, the former backup would pass for that of this upgrade. */
+    private static void retire(Path backup) throws IOException {
         if (Files.exists(backup)) {
             Files.move(backup, backup.resolveSibling(PREVIOUS), StandardCopyOption.REPLACE_EXISTING);
-        }
-        try {
-            String content = files.backUp(data, backup);
-            log.info(
-                    "the durable data was written by another version of Roster; for a downgrade, saved {} to {}",
-                    content,
-                    backup);
-        } catch (IOException failure) {
-            log.warn(
-                    "the durable data was written by another version of Roster, and the backup for a downgrade"
-                            + " could not be saved to {}: {}",
-                    backup,
-                    failure.getMessage());
         }
     }
 }

@@ -31,29 +31,41 @@ public final class UpgradeSnapshot {
 
     private UpgradeSnapshot() {}
 
-    /** Call it with the directory's lock, before the snapshot is used. A failure does not prevent the start. */
-    public static void keep(Path data, String version) {
+    /**
+     * Call it with the directory's lock, before the snapshot is used.
+     *
+     * @throws IOException if the snapshot of another version cannot be copied
+     */
+    public static void keep(Path data, String version) throws IOException {
         Path snapshot = data.resolve(SnapshotFile.NAME);
         Path copy = data.resolve(COPY);
-        try {
-            String last = UpgradeBackup.versionIn(data.resolve(OPENED_BY));
-            if (last.equals(version)) {
-                return;
+        String last = UpgradeBackup.versionIn(data.resolve(OPENED_BY));
+        if (last.equals(version)) {
+            return;
+        }
+        // A lost or damaged marker is no reason to replace the copy.
+        if (Files.exists(snapshot) && !(last.isEmpty() && Files.exists(copy))) {
+            try {
+                copy(snapshot, copy);
+            } catch (IOException failure) {
+                throw UpgradeBackup.unsaved(copy, failure);
             }
+            log.info("{} was written by another version of Roster; for a downgrade, saved it to {}", snapshot, copy);
+        }
+        takeOver(data, version);
+    }
+
+    /** The copy is safe by now, so a full disk does not prevent the start. */
+    private static void takeOver(Path data, String version) {
+        try {
             SnapshotJournal journal = new SnapshotFile(data).journal();
-            if (Files.exists(snapshot) && !Files.exists(journal.path())) {
+            if (Files.exists(data.resolve(SnapshotFile.NAME)) && !Files.exists(journal.path())) {
                 // An old snapshot has no journal, and a missing one would count as lost changes.
                 journal.append(Collections.emptyIterator());
             }
-            // A lost or damaged marker is no reason to replace the copy.
-            if (Files.exists(snapshot) && !(last.isEmpty() && Files.exists(copy))) {
-                copy(snapshot, copy);
-                log.info(
-                        "{} was written by another version of Roster; for a downgrade, saved it to {}", snapshot, copy);
-            }
             PrivateFiles.write(data.resolve(OPENED_BY), version.getBytes(StandardCharsets.UTF_8));
         } catch (IOException failure) {
-            log.warn("{} cannot be kept for a downgrade: {}", snapshot, PrivateFiles.problem(failure));
+            log.warn("{} cannot be marked as used by this version: {}", data, PrivateFiles.problem(failure));
         }
     }
 

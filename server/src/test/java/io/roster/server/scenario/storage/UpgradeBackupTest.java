@@ -3,6 +3,7 @@
 package io.roster.server.scenario.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.RosterServer;
 import io.roster.server.settings.Setting;
@@ -14,8 +15,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +77,51 @@ class UpgradeBackupTest {
 
         UpgradeSnapshot.keep(data, "0.3.0");
         assertThat(copy).hasContent("of 0.2.0");
+    }
+
+    @Test
+    void anUpgradeThatCannotSaveItsBackupChangesNothing() throws Exception {
+        register(1);
+        Files.writeString(data.resolve("before-upgrade.backup"), "of the upgrade before");
+        Files.writeString(data.resolve("durable/opened-by"), "0.0.1");
+        // No file can replace a directory that has an entry.
+        Path obstacle = Files.createDirectories(data.resolve("before-upgrade.backup.new/entry"));
+        Map<Path, String> before = files();
+
+        assertThatThrownBy(() -> register(2))
+                .hasMessageContainingAll("before it changed the data", "Make room", "the former version");
+        assertThat(files()).isEqualTo(before);
+
+        Files.delete(obstacle);
+        Files.delete(data.resolve("before-upgrade.backup.new"));
+        register(2);
+        assertThat(data.resolve("before-upgrade.backup")).isNotEmptyFile();
+        assertThat(data.resolve("before-upgrade.backup.previous")).hasContent("of the upgrade before");
+    }
+
+    @Test
+    void anUpgradeThatCannotCopyTheRegistrySnapshotDoesNotStart() throws IOException {
+        Files.writeString(data.resolve("registry.snapshot"), "released");
+        Files.writeString(data.resolve("registry.opened-by"), "0.0.1");
+        Files.createDirectories(data.resolve("registry.before-upgrade/entry"));
+        RosterServer.Builder server =
+                RosterServer.builder().port(0).set(Setting.DATA_DIR, data).set(Setting.WARM_START, true);
+
+        assertThatThrownBy(server::start)
+                .hasMessageContainingAll("before it changed the data", "registry.before-upgrade");
+
+        assertThat(data.resolve("registry.snapshot")).hasContent("released");
+        assertThat(data.resolve("registry.opened-by")).hasContent("0.0.1");
+    }
+
+    private Map<Path, String> files() throws IOException {
+        Map<Path, String> contents = new HashMap<>();
+        try (Stream<Path> all = Files.walk(data)) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                contents.put(file, Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return contents;
     }
 
     /** Starts a server, registers a persistent instance and stops the server. */
