@@ -26,7 +26,7 @@ await measure('services', 'tbody a');
 await measure('service/public/DEFAULT_GROUP/service-01000', 'tbody button');
 await measure('service/public/DEFAULT_GROUP/service-01000?tab=dependencies', '.graph small');
 await measure('clients', 'tbody a');
-await measure('diagnosis', '[aria-label="Unused services"] a');
+await measure('diagnosis', '.card:last-of-type .row .soft');
 await measure('configs', '.table');
 await measure('deployments', '.table');
 await measure('cluster', 'main :is(.table, dl, .card p)');

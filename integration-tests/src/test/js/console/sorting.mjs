@@ -57,6 +57,9 @@ assert.equal(await note.count(), 0);
 
 await open('diagnosis');
 const unused = page.locator('section', { hasText: 'Unused services' });
+await unused.getByText('Not known yet.').waitFor();
+await unused.getByLabel('Days').fill('0.000001');
+await unused.getByLabel('Days').blur();
 await unused.getByLabel('Filter rows').fill('web-219');
 await unused.getByRole('link', { name: 'web-219' }).waitFor();
 

@@ -66,8 +66,8 @@ export const chinese = {
   'Application': '应用',
   'Application {0}': '应用 {0}',
   'In slow start': '预热中',
-  'No subscriber and no query for {0}. Usage before the last server start is not known.':
-    '{0} 内没有订阅者，也没有查询。服务器上次启动之前的使用情况未知。',
+  'The use of services is known for the last {0}, since a server started.': '只知道服务器启动以来最近 {0} 的服务使用情况。',
+  'Not known yet. Choose a shorter time.': '尚不可知。请选择更短的时间。',
   'Not registered': '未注册',
   'State of {0}': '{0} 的状态',
   'The instances of clients that have not yet reconnected to another server are removed until they do. Do this only if those clients are down too.':

@@ -80,9 +80,10 @@ function Addresses() {
 
 function Unused() {
   const [days, setDays] = useState(30);
-  const state = useCall('Diagnosis/ListUnused', { unusedMs: Math.round(days * DAY_MS) }, 'never');
+  const state = useCall('Diagnosis/ListUnused', { unusedMs: Math.ceil(days * DAY_MS) }, 'never');
   const missing = (state.data?.missing ?? []).filter((each) => [each.service, ...each.callers ?? []].some(isSelected)).map((each, key) => ({ ...each, key }));
   const unused = (state.data?.unused ?? []).filter(isSelected).map((service, key) => ({ service, key }));
+  const isKnown = number(state.data?.knownMs) >= Math.ceil(days * DAY_MS);
   const name = [[t('Service'), (row) => html`<${ServiceLink} service=${row.service} />`], [t('Group'), (row) => row.service.group], [t('Namespace'), (row) => row.service.namespace]];
   return html`<${Answer} title=${t('Subscriptions to services that have never existed')} state=${state}>
       ${state.data && html`${cutNote(state.data, 'missing')}<${Table} caption=${t('Subscriptions to services that have never existed')} rows=${missing}
@@ -91,10 +92,10 @@ function Unused() {
         [t('Similar service'), ({ similar }) => similar && html`<${ServiceLink} service=${similar} /> <span class="soft">${t('Group {0}, namespace {1}', similar.group, similar.namespace)}</span>`],
       ]} />`}<//>
     <section class="card"><h2>${t('Unused services')}</h2>
-      <div class="row"><label>${t('Days')}<input type="number" min="0.001" step="any" value=${days} onChange=${({ target }) => target.value > 0 && setDays(Number(target.value))} /></label>
-        ${state.data && html`<span class="soft">${t('No subscriber and no query for {0}. Usage before the last server start is not known.', duration(state.data.unusedMs))}</span>`}</div>
+      <div class="row"><label>${t('Days')}<input type="number" min="0" step="any" value=${days} onChange=${({ target }) => target.value > 0 && setDays(Number(target.value))} /></label>
+        ${state.data && html`<span class="soft">${t('The use of services is known for the last {0}, since a server started.', duration(state.data.knownMs))}</span>`}</div>
       ${state.data && html`${cutNote(state.data, 'unused')}<${Table} caption=${t('Unused services')} rows=${unused}
-        pageRows=${UNUSED_PAGE} truncated=${isCut(state.data, 'unused')} empty=${none(state.data, 'unused')} columns=${name} />`}</section>`;
+        pageRows=${UNUSED_PAGE} truncated=${isCut(state.data, 'unused')} empty=${isKnown ? none(state.data, 'unused') : t('Not known yet. Choose a shorter time.')} columns=${name} />`}</section>`;
 }
 
 function Versions() {

@@ -193,15 +193,22 @@ public final class Callers {
                     .forEach(each -> missing.computeIfAbsent(each.getService(), this::missing)
                             .addAllCallers(onServer(each.getCallersList(), server)));
         });
+        // A member of 0.9 sets only unused_ms, and lists what was unused for that time.
+        long knownMs = answers.byServer().values().stream()
+                .mapToLong(answer -> Math.max(answer.getKnownMs(), answer.getUnusedMs()))
+                .reduce(Long.MAX_VALUE, Math::min);
         return ListUnusedResponse.newBuilder()
-                .addAllUnused(everywhere)
+                .addAllUnused(knownMs < wantedMs(request) ? Set.of() : everywhere)
                 .addAllMissing(Collections2.transform(missing.values(), ListUnusedResponse.Missing.Builder::build))
-                .setUnusedMs(answers.byServer().values().stream()
-                        .mapToLong(ListUnusedResponse::getUnusedMs)
-                        .reduce(Long.MAX_VALUE, Math::min))
+                .setUnusedMs(Math.min(wantedMs(request), knownMs))
+                .setKnownMs(knownMs)
                 .setProblem(answers.problem())
                 .addAllSilentMembers(answers.silent())
                 .build();
+    }
+
+    private static long wantedMs(ListUnusedRequest request) {
+        return request.getUnusedMs() == 0 ? DEFAULT_UNUSED_MS : request.getUnusedMs();
     }
 
     /** A missing service with the most similar one: the same name in another group or namespace, else a similar name beside it. */
@@ -227,12 +234,12 @@ public final class Callers {
 
     private CompletableFuture<ListUnusedResponse> ownUnused(ListUnusedRequest request) {
         record Found(ServiceName service, boolean isMissing) {}
-        long ms = Math.min(
-                request.getUnusedMs() == 0 ? DEFAULT_UNUSED_MS : request.getUnusedMs(), registry.nowMs() - startedMs);
+        long ms = wantedMs(request);
+        long knownMs = registry.nowMs() - startedMs;
         Set<ServiceName> among =
                 request.getAmongList().stream().map(decoder::service).collect(Collectors.toSet());
         return ScannedService.<Found>scan(registry, (service, found) -> {
-                    if (service.exists() && !service.wasUsedWithin(ms)) {
+                    if (service.exists() && service.wasUnusedFor(ms)) {
                         if (among.isEmpty() || among.contains(service.name())) {
                             found.accept(new Found(service.name(), false));
                         }
@@ -245,8 +252,9 @@ public final class Callers {
                 })
                 .thenApplyAsync(
                         found -> {
-                            ListUnusedResponse.Builder answer =
-                                    ListUnusedResponse.newBuilder().setUnusedMs(ms);
+                            ListUnusedResponse.Builder answer = ListUnusedResponse.newBuilder()
+                                    .setUnusedMs(Math.min(ms, knownMs))
+                                    .setKnownMs(knownMs);
                             for (Found each : found.stream()
                                     .sorted(Comparator.comparing(Found::service))
                                     .toList()) {

@@ -180,8 +180,7 @@ final class DiagnosisCommands {
         @Override
         protected void run(Connection server, PrintWriter out) {
             long ms = time.durationMs("--for");
-            ListUnusedResponse answer = server.diagnosis()
-                    .listUnused(ListUnusedRequest.newBuilder().setUnusedMs(ms).build());
+            ListUnusedResponse answer = ask(server, ms);
             Table table = new Table("NAMESPACE", "GROUP", "SERVICE", "FINDING");
             answer.getMissingList()
                     .forEach(each -> table.serviceRow(
@@ -190,16 +189,34 @@ final class DiagnosisCommands {
                                     + (each.hasSimilar()
                                             ? "; did you mean " + ServiceArgument.label(each.getSimilar()) + '?'
                                             : "")));
-            String since = answer.getUnusedMs() < ms
-                    ? "since a server started " + Table.duration(answer.getUnusedMs()) + " ago"
-                    : "for " + time;
-            answer.getUnusedList().forEach(each -> table.serviceRow(each, "no subscriber and no query " + since));
+            answer.getUnusedList().forEach(each -> table.serviceRow(each, "no subscriber and no query for " + time));
             print(answer, table, out);
+            String known = "The use of services is known for the last " + Table.duration(answer.getKnownMs())
+                    + ", since a server started.";
+            if (answer.getUnusedMs() < ms) {
+                invocation.warn("it is not known yet which services were unused for " + time + ". " + known
+                        + " Give a shorter time with --for.");
+            } else if (!isJson()) {
+                out.println(known);
+            }
             requireComplete(answer.getProblem());
             if (answer.getMissingCount() + answer.getUnusedCount() > 0) {
                 throw CommandException.found("Found " + Table.count(answer.getMissingCount(), "missing service")
                         + " and " + Table.count(answer.getUnusedCount(), "unused service") + '.');
             }
+        }
+
+        /** A server of 0.9 sets no known_ms, and lists services even if it has run for less than the time. */
+        private static ListUnusedResponse ask(Connection server, long ms) {
+            ListUnusedResponse.Builder answer =
+                    server
+                            .diagnosis()
+                            .listUnused(ListUnusedRequest.newBuilder()
+                                    .setUnusedMs(ms)
+                                    .build())
+                            .toBuilder();
+            answer.setKnownMs(Math.max(answer.getKnownMs(), answer.getUnusedMs()));
+            return (answer.getUnusedMs() < ms ? answer.clearUnused() : answer).build();
         }
     }
 

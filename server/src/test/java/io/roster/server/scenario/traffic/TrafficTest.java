@@ -171,7 +171,8 @@ class TrafficTest extends Sites {
                     .containsExactly(2));
         }
         eventually(() -> {
-            ListUnusedResponse unused = asked.diagnosis().listUnused(ListUnusedRequest.getDefaultInstance());
+            ListUnusedResponse unused = asked.diagnosis()
+                    .listUnused(ListUnusedRequest.newBuilder().setUnusedMs(1).build());
             assertThat(unused.getUnusedList()).extracting(ServiceRef::getName).containsExactly("unwanted");
             assertThat(unused.getMissingList())
                     .extracting(each -> each.getService().getName()

@@ -21,6 +21,9 @@ final class PublishedList {
     private final ServiceObserver observer;
     private final List<SnapshotListener> listeners = new ArrayList<>(1);
 
+    /** When the server began to hold the service, on the loop's clock. It knows nothing of earlier use. */
+    long observedSinceMs;
+
     /** When the last listener left, on the loop's clock; only used while there is none. */
     private long subscribedUntilMs = Long.MIN_VALUE;
 

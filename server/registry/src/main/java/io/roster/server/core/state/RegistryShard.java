@@ -107,7 +107,7 @@ public final class RegistryShard {
                 limits,
                 traffic.addresses(),
                 counters,
-                new ServiceDirectory(limits, counters, namesListeners, batch, epoch),
+                new ServiceDirectory(limits, counters, namesListeners, batch, loop::nowMs, epoch),
                 eurekaIds,
                 removed,
                 epoch);

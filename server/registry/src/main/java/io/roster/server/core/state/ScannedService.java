@@ -98,10 +98,11 @@ public final class ScannedService {
         return !service.list().listeners().isEmpty();
     }
 
-    /** Whether it has had a subscriber or a query on this server within the last time. */
-    public boolean wasUsedWithin(long ms) {
+    /** Whether the server has held it for this long, and has seen neither a subscriber nor a query meanwhile. */
+    public boolean wasUnusedFor(long ms) {
         long sinceMs = shard.loop().nowMs() - ms;
-        return service.list().isSubscribedSince(sinceMs) || service.list().queriedAtMs > sinceMs;
+        PublishedList list = service.list();
+        return list.observedSinceMs <= sinceMs && !list.isSubscribedSince(sinceMs) && list.queriedAtMs <= sinceMs;
     }
 
     /** Whether it has had an instance, as far as the server remembers. */

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ final class ServiceDirectory {
     private final RegistryCounters counters;
     private final List<ServiceNamesListener> namesListeners;
     private final ServiceObserver observer;
+    private final LongSupplier nowMs;
     private final long epoch;
 
     /** The held drains, which each new service gets. */
@@ -61,7 +63,9 @@ final class ServiceDirectory {
             RegistryCounters counters,
             List<ServiceNamesListener> namesListeners,
             ServiceObserver observer,
+            LongSupplier nowMs,
             long epoch) {
+        this.nowMs = nowMs;
         this.limits = limits;
         this.counters = counters;
         this.namesListeners = namesListeners;
@@ -166,6 +170,7 @@ final class ServiceDirectory {
         ServiceState service = services.get(name);
         if (service == null) {
             service = new ServiceState(name, empty(name), observer);
+            service.list().observedSinceMs = nowMs.getAsLong();
             service.hold(heldDrains);
             services.put(name, service);
             counters.services.addAndGet(1);

@@ -32,6 +32,12 @@ public record TimeArgument(String typed) {
         return ms;
     }
 
+    /** As the user has typed it, for messages. */
+    @Override
+    public String toString() {
+        return typed;
+    }
+
     /** An age, a date or a time, in milliseconds since 1970. It is never 0, which means no time in requests. */
     public long epochMs(String option) {
         ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
