@@ -95,7 +95,8 @@ export const actions = [
   {
     title: t('Deregister'),
     effect: t('Consumers stop calling these instances at once.'),
-    appliesTo: (row) => row.instance.ephemeral === false || row.sinceHeartbeatMs !== undefined,
+    appliesTo: (row) => row.instance.ephemeral === false || row.sinceHeartbeatMs !== undefined
+      || (row.states ?? []).some((state) => state.kind === 'KIND_DISCONNECTED'),
     run: async (service, { instanceKey, instance }) => {
       await call('Registry/DeregisterInstance', { service, instance: instanceKey, ephemeral: instance.ephemeral });
     },

@@ -55,6 +55,11 @@ public record Cluster(
     }
 
     @Override
+    public CompletableFuture<Boolean> catchUpWithConnected() {
+        return membership.links().catchUpWithConnected();
+    }
+
+    @Override
     public CompletableFuture<Void> lead(String member) {
         return sharedLog.lead(member);
     }

@@ -40,6 +40,11 @@ public final class RemoteClient extends Client {
         return home;
     }
 
+    /** Whether its home has reported that it has no stream. */
+    public boolean isReportedMissing() {
+        return !missingProcess.isEmpty();
+    }
+
     @Override
     public String process() {
         String reported = missingProcess;

@@ -7,12 +7,15 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Propagation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +39,80 @@ public final class Deregistrations {
     private final LongAdder unconfirmed = new LongAdder();
     private final AtomicInteger waiting = new AtomicInteger();
 
+    /**
+     * What a deregistration responds with.
+     *
+     * @param isConfirmed false if the subscribers were waited for in vain
+     */
+    public record Result(Outcome<@Nullable Void> outcome, boolean isConfirmed) {}
+
     public Deregistrations(Registry registry, Propagation propagation, Members members) {
         this.propagation = propagation;
         this.members = members;
         this.loop = registry.shards().get(0).loop();
         this.waitMs = registry.traffic().deregistrationWaitMs();
         this.rounds = new ConfirmationRounds(propagation, members, loop, waitMs);
+    }
+
+    /**
+     * Completes a deregistration whose instance another member may have registered a moment ago. This member catches up
+     * with the others while it waits for the subscribers, and then removes what has arrived. Both share one wait. If a
+     * member does not respond in time, the result is what this member knows then.
+     *
+     * @param first the attempt that was made when the request arrived
+     * @param again removes only replicas, because a registration with this member is later than the request
+     */
+    public CompletableFuture<Result> complete(
+            CompletableFuture<Removal> first, Supplier<CompletableFuture<Removal>> again) {
+        return first.thenCompose(removal -> {
+            if (waitMs == 0 || removal.isFinal()) {
+                return CompletableFuture.completedFuture(new Result(removal.outcome(), true));
+            }
+            if (isStandalone()) {
+                return confirm(removal, this::awaitUncounted).whenComplete((result, failure) -> count(result));
+            }
+            return withinWait(deadline -> completeInCluster(removal, again, deadline))
+                    .whenComplete((result, failure) -> count(result));
+        });
+    }
+
+    private CompletableFuture<Result> completeInCluster(
+            Removal first, Supplier<CompletableFuture<Removal>> again, CompletableFuture<Boolean> deadline) {
+        Function<ServiceName, CompletableFuture<Boolean>> subscribers = service -> awaitRound(service, deadline);
+        CompletableFuture<Result> known = confirm(first, subscribers);
+        return removeArrived(first, again, deadline)
+                .thenCompose(second -> second.isNotFound()
+                        ? known
+                        : confirm(second, subscribers)
+                                .thenCombine(
+                                        known,
+                                        (late, early) ->
+                                                new Result(late.outcome(), late.isConfirmed() && early.isConfirmed())));
+    }
+
+    /** While the instance is unknown, a slow member may have it. That member gets the whole wait. */
+    private CompletableFuture<Removal> removeArrived(
+            Removal first, Supplier<CompletableFuture<Removal>> again, CompletableFuture<Boolean> deadline) {
+        return members.catchUpWithConnected()
+                .applyToEither(deadline, Function.identity())
+                .thenCompose(haveAllResponded -> again.get().thenCompose(next -> {
+                    boolean mayArrive = first.isNotFound() && next.isNotFound() && !haveAllResponded;
+                    return mayArrive && !deadline.isDone()
+                            ? removeArrived(first, again, deadline)
+                            : CompletableFuture.completedFuture(next);
+                }));
+    }
+
+    private static CompletableFuture<Result> confirm(
+            Removal removal, Function<ServiceName, CompletableFuture<Boolean>> subscribers) {
+        return Futures.all(removal.awaited().stream().map(subscribers).toList())
+                .thenApply(confirmations -> new Result(removal.outcome(), !confirmations.contains(false)));
+    }
+
+    private void count(@Nullable Result result) {
+        if (result != null && result.outcome().isApplied()) {
+            (result.isConfirmed() ? confirmed : unconfirmed).increment();
+        }
     }
 
     /** An acknowledgement that waits for the subscribers, for a protocol that cannot report the result of that wait. */
@@ -74,18 +145,30 @@ public final class Deregistrations {
     }
 
     private CompletableFuture<Boolean> awaitUncounted(ServiceName service) {
-        if (members.all().size() < 2 && !propagation.needsConfirmation(service)) {
+        if (isStandalone() && !propagation.needsConfirmation(service)) {
             return CompletableFuture.completedFuture(true);
         }
+        return withinWait(deadline -> awaitRound(service, deadline));
+    }
+
+    private boolean isStandalone() {
+        return members.all().size() < 2;
+    }
+
+    private CompletableFuture<Boolean> awaitRound(ServiceName service, CompletableFuture<Boolean> deadline) {
+        return deadline.isDone() ? deadline : rounds.await(service).applyToEither(deadline, Function.identity());
+    }
+
+    /** Starts work with a deadline, which completes with false when the wait is over. */
+    private <T> CompletableFuture<T> withinWait(Function<CompletableFuture<Boolean>, CompletableFuture<T>> work) {
         if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
-            return CompletableFuture.completedFuture(false);
+            return work.apply(CompletableFuture.completedFuture(false));
         }
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
-        EventLoop.Timer deadline = loop.after(waitMs, () -> result.complete(false));
-        var unused = rounds.await(service).thenAccept(result::complete);
-        return result.whenComplete((isConfirmed, failure) -> {
-            deadline.cancel();
+        CompletableFuture<Boolean> deadline = new CompletableFuture<>();
+        EventLoop.Timer timer = loop.after(waitMs, () -> deadline.complete(false));
+        return work.apply(deadline).whenComplete((result, failure) -> {
+            timer.cancel();
             waiting.decrementAndGet();
         });
     }

@@ -55,6 +55,11 @@ public interface Members {
         return CompletableFuture.completedFuture(true);
     }
 
+    /** The same wait as {@link #catchUp}, but returns false only if a connected server has not responded in time. */
+    default CompletableFuture<Boolean> catchUpWithConnected() {
+        return CompletableFuture.completedFuture(true);
+    }
+
     /**
      * Why this server does not know what the whole cluster knows, or what it cannot do therefore; empty if there is no problem, or no
      * cluster.

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a client that comes from another member wait until this server knows everything that the client may have seen there.
  * Otherwise its lists could become older for a moment. Many clients may come at once, so they share the requests to the
- * members. Confined to its loop.
+ * members. Deregistrations use them too, to find a registration that is still on its way. Confined to its loop.
  */
 final class CatchUp {
 
@@ -22,9 +22,16 @@ final class CatchUp {
     private final Supplier<List<Link>> links;
 
     /** The requests under way, and those that wait for their end. */
-    private @Nullable CompletableFuture<Boolean> running;
+    private @Nullable CompletableFuture<End> running;
 
-    private @Nullable CompletableFuture<Boolean> next;
+    private @Nullable CompletableFuture<End> next;
+
+    private enum End {
+        COMPLETE,
+        /** The connected members have responded, but another one is lost, or is still sending its registrations. */
+        INCOMPLETE,
+        TIMED_OUT
+    }
 
     /**
      * @param links the connections to the other members
@@ -40,38 +47,47 @@ final class CatchUp {
      * @return whether this server knows everything that all members list
      */
     CompletableFuture<Boolean> await() {
+        return request().thenApply(end -> end == End.COMPLETE);
+    }
+
+    /** The same wait. Returns whether the connected members have responded, so that another one would bring nothing new. */
+    CompletableFuture<Boolean> awaitConnected() {
+        return request().thenApply(end -> end != End.TIMED_OUT);
+    }
+
+    private CompletableFuture<End> request() {
         if (running == null) {
-            CompletableFuture<Boolean> started = new CompletableFuture<>();
+            CompletableFuture<End> started = new CompletableFuture<>();
             start(started);
             return started;
         }
         // The members may have answered the running request already, before the latest changes.
-        CompletableFuture<Boolean> waiting = next == null ? new CompletableFuture<>() : next;
+        CompletableFuture<End> waiting = next == null ? new CompletableFuture<>() : next;
         next = waiting;
         return waiting;
     }
 
-    private void start(CompletableFuture<Boolean> result) {
+    private void start(CompletableFuture<End> result) {
         running = result;
-        EventLoop.Timer timer = loop.after(TIMEOUT_MS, () -> end(result, false));
+        EventLoop.Timer timer = loop.after(TIMEOUT_MS, () -> end(result, End.TIMED_OUT));
         var unused = CompletableFuture.allOf(
                         links.get().stream().map(Link::catchUp).toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> loop.execute(() -> {
                     timer.cancel();
-                    end(result, links.get().stream().allMatch(Link::isComplete));
+                    end(result, links.get().stream().allMatch(Link::isComplete) ? End.COMPLETE : End.INCOMPLETE);
                 }));
     }
 
-    private void end(CompletableFuture<Boolean> result, boolean isComplete) {
+    private void end(CompletableFuture<End> result, End how) {
         if (running != result) {
             return;
         }
         running = null;
-        CompletableFuture<Boolean> waiting = next;
+        CompletableFuture<End> waiting = next;
         next = null;
         if (waiting != null) {
             start(waiting);
         }
-        result.complete(isComplete);
+        result.complete(how);
     }
 }

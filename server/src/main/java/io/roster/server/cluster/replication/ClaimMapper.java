@@ -172,6 +172,7 @@ public final class ClaimMapper {
                 .setClientId(tombstone.claim().clientId())
                 .setSessionNumber(tombstone.sessionNumber())
                 .setStamp(tombstone.stamp())
+                .setEndsMissing(tombstone.endsMissing())
                 .build();
     }
 
@@ -182,7 +183,8 @@ public final class ClaimMapper {
                         .map(each -> new Tombstone(
                                 new ClaimKey(each.getClientId(), StoredMapper.key(each.getKey())),
                                 each.getSessionNumber(),
-                                each.getStamp()))
+                                each.getStamp(),
+                                each.getEndsMissing()))
                         .toList();
     }
 

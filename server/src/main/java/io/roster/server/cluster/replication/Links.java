@@ -149,6 +149,11 @@ public final class Links {
         return CompletableFuture.completedFuture(catchUp).thenComposeAsync(CatchUp::await, loop::run);
     }
 
+    /** See {@link CatchUp#awaitConnected}. Any thread. */
+    public CompletableFuture<Boolean> catchUpWithConnected() {
+        return CompletableFuture.completedFuture(catchUp).thenComposeAsync(CatchUp::awaitConnected, loop::run);
+    }
+
     List<String> names(Predicate<Link> wanted) {
         return links.stream().filter(wanted).map(link -> link.member().name()).toList();
     }

@@ -100,10 +100,19 @@ final class EurekaRegistrations {
 
     /** The registrations of an instance that the user wants to change, which needs {@code write} on all its services. */
     List<Registration> find(Exchange exchange, String app, String id) {
+        List<Registration> found = findIfAny(exchange, app, id);
+        if (found.isEmpty()) {
+            throw notRegistered(id);
+        }
+        return found;
+    }
+
+    /** The same, but empty if the instance is not registered. */
+    List<Registration> findIfAny(Exchange exchange, String app, String id) {
         List<Registration> writable = permitted(exchange, Role.WRITE, app, id);
         List<Registration> found = writable.isEmpty() ? permitted(exchange, Role.READ, app, id) : writable;
         if (found.isEmpty()) {
-            throw notRegistered(id);
+            return found;
         }
         EurekaFields newest = fields(found.get(0));
         for (String name : newest.isPartial()

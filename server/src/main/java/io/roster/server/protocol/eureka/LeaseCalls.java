@@ -5,6 +5,7 @@ package io.roster.server.protocol.eureka;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
 import io.roster.server.admin.drain.Deregistrations;
+import io.roster.server.admin.drain.Removal;
 import io.roster.server.client.Situation;
 import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.EurekaState;
@@ -15,6 +16,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Role;
 import io.roster.server.transport.http.Exchange;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The requests with which an application registers its instance, renews its lease and cancels it. Thread: any. */
 record LeaseCalls(
@@ -91,17 +94,31 @@ record LeaseCalls(
     /** Responds when the subscribers of other protocols have the new list, as every deregistration does. */
     void cancel(Exchange exchange, String app, String id) {
         exchange.answerWhen(
-                registrations
-                        .inTurn(
-                                exchange,
-                                app,
-                                id,
-                                List.of(),
-                                () -> registrations.remove(exchange, registrations.find(exchange, app, id)))
-                        .thenCompose(removed -> Futures.all(removed.stream()
-                                .map(each -> deregistrations.await(each.service()))
-                                .toList())),
-                confirmed -> exchange.empty(200));
+                deregistrations.complete(remove(exchange, app, id), () -> removeReplicas(exchange, app, id)),
+                result -> {
+                    Futures.rethrow(result.outcome().refusal());
+                    exchange.empty(200);
+                });
+    }
+
+    private CompletableFuture<Removal> removeReplicas(Exchange exchange, String app, String id) {
+        List<Registration> found = registrations.permitted(exchange, Role.WRITE, app, id);
+        boolean hasOnlyReplicas = !found.isEmpty() && found.stream().allMatch(Registration::isRemote);
+        return Removal.ofReplica(CompletableFuture.completedFuture(hasOnlyReplicas), () -> remove(exchange, app, id));
+    }
+
+    private CompletableFuture<Removal> remove(Exchange exchange, String app, String id) {
+        return registrations.inTurn(exchange, app, id, List.of(), () -> {
+            List<Registration> found = registrations.findIfAny(exchange, app, id);
+            if (found.isEmpty()) {
+                return Removal.notFound(EurekaRegistrations.notRegistered(id));
+            }
+            List<ServiceName> services =
+                    found.stream().map(Registration::service).toList();
+            return registrations
+                    .remove(exchange, found)
+                    .thenApply(removed -> new Removal(Outcome.<@Nullable Void>applied(0, null), services));
+        });
     }
 
     /**

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import io.roster.proto.cluster.v1.FormerClaims;
 import io.roster.proto.storage.v1.Record;
+import io.roster.server.client.EarlierState;
 import io.roster.server.cluster.member.ClusterConfig;
 import io.roster.server.cluster.member.Member;
 import io.roster.server.cluster.member.MemberList;
 import io.roster.server.cluster.replication.ManualNetwork.Fault;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.security.AccessControl;
 import io.roster.server.storage.warmstart.RestoredNode;
@@ -33,6 +35,11 @@ final class TestCluster {
 
     static final long LOSS_GRACE_MS = 15_000;
     static final long PARTITION_GRACE_MS = 20_000;
+
+    static final long DEREGISTRATION_WAIT_MS = 2_500;
+
+    private static final TrafficSettings TRAFFIC =
+            new TrafficSettings(DEREGISTRATION_WAIT_MS, TrafficSettings.NONE.zones(), TrafficSettings.NONE.addresses());
 
     /** The clocks of the members differ by hours. */
     private static final long CLOCK_ERROR_MS = 12 * 3_600_000;
@@ -130,7 +137,8 @@ final class TestCluster {
 
     private void start(int i, long startupGraceMs, Consumer<TestNode> restore, Map<String, List<FormerClaims>> others) {
         Member self = members.get(i);
-        TestNode node = new TestNode(1 + random.nextInt(3), Limits.DEFAULT, startupGraceMs, epoch++, restore);
+        TestNode node = new TestNode(
+                1 + random.nextInt(3), Limits.DEFAULT, startupGraceMs, epoch++, restore, EarlierState.UNKNOWN, TRAFFIC);
         node.loops().setWallClock(random.nextLong(-CLOCK_ERROR_MS, CLOCK_ERROR_MS));
         Membership membership = newMembership(self, node);
         nodes.set(i, node);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.command;
 
+import io.roster.server.client.IpPortBasedClient;
 import io.roster.server.core.model.InstanceKey;
 
 /**
@@ -10,4 +11,15 @@ import io.roster.server.core.model.InstanceKey;
  * @param clientId the client that registered the instance
  * @param key the instance
  */
-public record ClaimKey(String clientId, InstanceKey key) {}
+public record ClaimKey(String clientId, InstanceKey key) {
+
+    /** Whether it names the lease of an address. */
+    public boolean isOfLease() {
+        return IpPortBasedClient.isIdOfEphemeral(clientId);
+    }
+
+    /** Whether it names {@linkplain Tombstone#ABANDONED the earlier connections} of a client without a session. */
+    public boolean isOfEarlierConnections() {
+        return clientId.equals(Tombstone.ABANDONED);
+    }
+}

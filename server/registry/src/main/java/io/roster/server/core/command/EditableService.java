@@ -26,11 +26,11 @@ public interface EditableService {
     /** Removes the registrations of an instance that are left from ended connections; see {@link Tombstone}. */
     void deregisterAbandoned(Client client, InstanceKey sent);
 
-    /** Removes registrations: all of them or, if one does not exist (NOT_FOUND), none. */
+    /** See {@link EphemeralCommand.DeregisterInstances}. */
     void deregister(List<ClaimKey> claims);
 
-    /** Removes all registrations of the client in this service; NOT_FOUND if there are none. */
-    void deregisterAll(Client client);
+    /** See {@link EphemeralCommand.DeregisterAll}. */
+    void deregisterAll(Client client, @Nullable InstanceKey address);
 
     /**
      * Renews the lease of one registration; NOT_FOUND if it does not exist.

@@ -76,7 +76,11 @@ public sealed interface EphemeralCommand<T extends @Nullable Object> extends Reg
         }
     }
 
-    /** Removes registrations: all of them or, if one does not exist (NOT_FOUND), none. */
+    /**
+     * Removes registrations: all of them or, if one does not exist (NOT_FOUND), none. Older registrations of their addresses
+     * end too if their clients are missing. A lease need not exist if only missing clients keep its instance, and
+     * {@linkplain ClaimKey#isOfEarlierConnections earlier connections} need not exist at all.
+     */
     record DeregisterInstances(ServiceName service, List<ClaimKey> claims) implements EphemeralCommand<@Nullable Void> {
 
         @Override
@@ -86,12 +90,23 @@ public sealed interface EphemeralCommand<T extends @Nullable Object> extends Reg
         }
     }
 
-    /** Removes all registrations of a client in a service; NOT_FOUND if there are none. */
-    record DeregisterAll(ServiceName service, Client client) implements EphemeralCommand<@Nullable Void> {
+    /**
+     * Removes all registrations of a client in a service; NOT_FOUND if there are none.
+     *
+     * @param address set if the client is an address. It then needs no registration if only missing clients keep this instance
+     */
+    record DeregisterAll(
+            ServiceName service, Client client, @Nullable InstanceKey address)
+            implements EphemeralCommand<@Nullable Void> {
+
+        /** For a client with a stream. */
+        public DeregisterAll(ServiceName service, Client client) {
+            this(service, client, null);
+        }
 
         @Override
         public @Nullable Void applyTo(EditableService target) {
-            target.deregisterAll(client);
+            target.deregisterAll(client, address);
             return null;
         }
     }

@@ -27,4 +27,10 @@ public record RemoteClaim(
         boolean isOverdue,
         boolean isAbandoned,
         @Nullable TrafficRecord traffic)
-        implements ClientAction {}
+        implements ClientAction {
+
+    /** Whether the other server reports that the client has lost its stream, or sends no heartbeats. */
+    public boolean isMissing() {
+        return isTimedOut || !client.missingProcess().isEmpty();
+    }
+}

@@ -57,7 +57,7 @@ record AddressCorrection(AddressRules rules, Claims claims, RemoteClaims remoteC
         for (Registration claim : own) {
             Instance wanted = corrected(service.settings(), claim.client(), claim.sent());
             if (!wanted.key().equals(claim.instance().key()) && claims.relist(claim, wanted)) {
-                remoteClaims.deregister(claim);
+                remoteClaims.removeRelisted(claim);
             }
         }
     }

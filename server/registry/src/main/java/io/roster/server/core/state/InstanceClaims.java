@@ -6,9 +6,12 @@ import io.roster.server.client.Client;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,9 @@ final class InstanceClaims {
     private @Nullable Registration[] places = new Registration[SMALLEST];
 
     private int size;
+
+    /** The number of instances in each cluster but the default one. Null until the first such instance. */
+    private @Nullable Map<String, Integer> otherClusters;
 
     /** The newest claim on an instance, or null. */
     @Nullable
@@ -96,6 +102,14 @@ final class InstanceClaims {
         return all;
     }
 
+    /** The default cluster, and all others that have an instance. */
+    List<String> clusters() {
+        return otherClusters == null
+                ? List.of(InstanceKey.DEFAULT_CLUSTER)
+                : Stream.concat(Stream.of(InstanceKey.DEFAULT_CLUSTER), otherClusters.keySet().stream())
+                        .toList();
+    }
+
     /** The claims of a client, as a copy in no order. */
     List<Registration> of(Client client) {
         List<Registration> all = new ArrayList<>(1);
@@ -117,7 +131,7 @@ final class InstanceClaims {
             claim.older = newer;
             places[place] = claim;
             if (newer == null) {
-                size++;
+                count(claim, 1);
                 growIfFull();
             }
             return;
@@ -127,6 +141,16 @@ final class InstanceClaims {
         }
         claim.older = newer.older;
         newer.older = claim;
+    }
+
+    /** Counts an instance that has entered the table with 1, and one that has left it with -1. */
+    private void count(Registration claim, int more) {
+        size += more;
+        String cluster = claim.instance().key().cluster();
+        if (!cluster.equals(InstanceKey.DEFAULT_CLUSTER)) {
+            otherClusters = otherClusters == null ? new HashMap<>(2) : otherClusters;
+            otherClusters.merge(cluster, more, (old, next) -> old + next == 0 ? null : old + next);
+        }
     }
 
     private void growIfFull() {
@@ -155,6 +179,7 @@ final class InstanceClaims {
         Registration newer = places[place];
         if (newer == claim) {
             if (claim.older == null) {
+                count(claim, -1);
                 free(place);
             } else {
                 places[place] = claim.older;
@@ -176,7 +201,6 @@ final class InstanceClaims {
     /** Frees a place. The instances behind it move up if they would no longer be found. */
     private void free(int freed) {
         places[freed] = null;
-        size--;
         int place = after(freed);
         for (Registration head = places[place]; head != null; head = places[place]) {
             int wanted = placeOf(head.instance().key());

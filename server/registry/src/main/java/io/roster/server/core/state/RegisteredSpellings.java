@@ -11,13 +11,14 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the registrations that a heartbeat or a deregistration means, if they belong to their address and not to a
- * connection. It means the one in its own spelling. If there is none, it means those in all other spellings. No method waits
+ * connection. It means the one in its own spelling. If there is none, it means those in all other spellings. No search waits
  * for a loop, so the requests of a client keep their order. Thread: any.
  */
 public record RegisteredSpellings(Registry registry, ClientManager clients) {
@@ -61,6 +62,18 @@ public record RegisteredSpellings(Registry registry, ClientManager clients) {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /**
+     * Whether a deregistration of a claim would end a registration of another member: the claim itself, or that of a missing
+     * client. It may wait for the loop of the service.
+     */
+    public CompletableFuture<Boolean> hasReplica(ServiceName service, ClaimKey claim, InstanceMatch match) {
+        Registration lease = find(service, claim, match);
+        if (lease != null) {
+            return CompletableFuture.completedFuture(lease.isRemote());
+        }
+        return registry.hasReplicaOfMissingClient(service, claim);
     }
 
     private static @Nullable Registration find(

@@ -351,6 +351,17 @@ public final class Registration extends ClientRegistration implements ClientActi
         return client() instanceof RemoteClient remote && !remote.home().isConnected();
     }
 
+    /** Whether its client has lost its stream or its server, has missed its heartbeats, or has not returned after a restart. */
+    boolean isMissing() {
+        if (!isAlive() || hasOverdueLease || isAwaitingReturn()) {
+            return true;
+        }
+        if (client instanceof RemoteClient remote) {
+            return isOrphan() || remote.isReportedMissing();
+        }
+        return client instanceof ConnectionBasedClient && client.absence() != null;
+    }
+
     /** Whether its client has no session and has lost its connection, so that it can return only with another id. */
     public boolean isAbandoned() {
         if (client instanceof ConnectionBasedClient stream) {

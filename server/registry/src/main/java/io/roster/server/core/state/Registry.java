@@ -388,6 +388,11 @@ public final class Registry {
                         : state.named(key).filter(state::isNewest).distinct().toList());
     }
 
+    /** See {@link AddressClaims#hasReplicaOfMissingClient}. */
+    CompletableFuture<Boolean> hasReplicaOfMissingClient(ServiceName service, ClaimKey meant) {
+        return read(service, state -> state != null && AddressClaims.hasReplicaOfMissingClient(state, meant));
+    }
+
     private <T> CompletableFuture<T> read(ServiceName service, Function<@Nullable ServiceState, T> reader) {
         RegistryShard shard = shardOf(service);
         CompletableFuture<T> found = new CompletableFuture<>();

@@ -19,6 +19,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Lease;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.StampClock;
 import io.roster.server.core.model.TrafficRules;
 import io.roster.server.loop.EventLoop;
@@ -112,7 +113,10 @@ final class RemoteClaims {
     /** Removes the claims that a deregistration has ended, whichever server has them. */
     private void apply(ServiceState service, Tombstone tombstone) {
         claims.stamps().see(tombstone.stamp());
-        tombstones.add(service.name(), tombstone);
+        // Members repeat their tombstones. A client that was connected at first keeps its later grace periods.
+        if (tombstones.add(service.name(), tombstone)) {
+            removeMissing(service, tombstone);
+        }
         InstanceKey key = tombstone.claim().key();
         for (Registration claim : service.claims(key)) {
             String named = tombstone.claim().clientId();
@@ -122,6 +126,21 @@ final class RemoteClaims {
             if (isNamed && !claim.isAfter(tombstone)) {
                 removeFor(tombstone, claim);
                 sendTombstones(service, key);
+            }
+        }
+    }
+
+    /** See {@link Tombstone#endsMissing}. */
+    private void removeMissing(ServiceState service, Tombstone tombstone) {
+        if (!tombstone.endsMissing()) {
+            return;
+        }
+        for (Registration older : AddressClaims.olderThan(service, tombstone)) {
+            if (older.isMissing()) {
+                remove(older);
+            } else if (older.isOwn()) {
+                // Another member may not know yet that the client has returned, and has removed its replica.
+                sendTombstones(service, older.instance().key());
             }
         }
     }
@@ -137,7 +156,14 @@ final class RemoteClaims {
         String named =
                 claim.isAbandoned() ? Tombstone.ABANDONED : claim.client().id();
         Tombstone tombstone = tombstones.find(service.name(), claim.instance().key(), named);
-        return tombstone != null && !claim.isAfter(tombstone);
+        return (tombstone != null && !claim.isAfter(tombstone)) || isEndedAsMissing(service, claim);
+    }
+
+    /** Whether a server sends the claim of a missing client only because it has not learned of a deregistration yet. */
+    private boolean isEndedAsMissing(ServiceState service, RemoteClaim claim) {
+        return claim.isMissing()
+                && tombstones.of(service.name(), claim.instance().key()).stream()
+                        .anyMatch(each -> each.endsIfMissing(claim.client().id(), claim.stamp()));
     }
 
     /** Refuses registrations if their client has sent something about the same instances on a later stream to another server. */
@@ -383,26 +409,43 @@ final class RemoteClaims {
 
     /** A client has asked this server to remove a claim, which it may have registered with another one. */
     void deregister(Registration claim) {
-        remove(claim);
+        // A migration removes a copy when the application has registered here itself.
+        end(claim, /* endsMissing= */ !MigrationMarks.isCopy(claim.instance()));
+    }
 
+    /** An address rule has listed the instance of a claim at another address. */
+    void removeRelisted(Registration claim) {
+        end(claim, /* endsMissing= */ false);
+    }
+
+    private void end(Registration claim, boolean endsMissing) {
+        remove(claim);
         removeOrphans(claim.state(), claim.instance().key());
+        int number = claim.client().sessionNumber();
         // The client may move to a server that still has the claim. Other clients cannot be taken over.
-        if (claim.isLeased() || claim.client().sessionNumber() > 0) {
-            addTombstone(claim, claim.client().sessionNumber(), StampClock.afterAllMoves(claim.stamp()));
+        if (endsMissing || claim.isLeased() || number > 0) {
+            addTombstone(
+                    claim.state(),
+                    new Tombstone(keyOf(claim), number, StampClock.afterAllMoves(claim.stamp()), endsMissing));
         }
     }
 
-    /** See {@link Tombstone#ABANDONED}. */
+    /**
+     * Deregisters an instance for a client that has no claim on it. See {@link Tombstone#ABANDONED}. If only missing
+     * clients keep the instance, their claims end too.
+     */
     void deregisterAbandoned(ServiceState service, InstanceKey key) {
-        deregisterAbandoned(service, key, claims.stamps().next());
+        deregisterAbandoned(service, key, claims.stamps().next(), AddressClaims.areAllMissing(service, key));
     }
 
-    private void deregisterAbandoned(ServiceState service, InstanceKey key, long lastStamp) {
+    private void deregisterAbandoned(ServiceState service, InstanceKey key, long lastStamp, boolean endsMissing) {
+        Tombstone tombstone = new Tombstone(new ClaimKey(Tombstone.ABANDONED, key), 0, lastStamp, endsMissing);
         service.claims(key).stream()
                 .filter(claim -> claim.isAbandoned() && claim.stamp() <= lastStamp)
                 .forEach(this::remove);
+        removeMissing(service, tombstone);
         if (listener != null) {
-            tombstones.add(service.name(), new Tombstone(new ClaimKey(Tombstone.ABANDONED, key), 0, lastStamp));
+            tombstones.add(service.name(), tombstone);
             sendTombstones(service, key);
         }
     }
@@ -412,7 +455,9 @@ final class RemoteClaims {
         removeOrphans(claim.state(), claim.instance().key());
         removeAbandonedBefore(claim, older -> true);
         if (claim.client().sessionNumber() > 1) {
-            addTombstone(claim, claim.sessionNumber(), claim.stamp());
+            addTombstone(
+                    claim.state(),
+                    new Tombstone(keyOf(claim), claim.sessionNumber(), claim.stamp(), /* endsMissing= */ false));
         }
     }
 
@@ -430,16 +475,21 @@ final class RemoteClaims {
         if (ended.state().claims(key).stream()
                 .filter(other -> other.mayBeAbandoned() && ended.isNewerThan(other))
                 .anyMatch(isOutdated)) {
-            deregisterAbandoned(ended.state(), key, ended.stamp() - 1);
+            deregisterAbandoned(ended.state(), key, ended.stamp() - 1, /* endsMissing= */ false);
         }
     }
 
-    private void addTombstone(Registration claim, int sessionNumber, long stamp) {
-        if (listener != null) {
-            InstanceKey key = claim.instance().key();
-            apply(claim.state(), new Tombstone(new ClaimKey(claim.client().id(), key), sessionNumber, stamp));
-            sendTombstones(claim.state(), key);
+    private void addTombstone(ServiceState service, Tombstone tombstone) {
+        if (listener == null) {
+            removeMissing(service, tombstone);
+        } else {
+            apply(service, tombstone);
+            sendTombstones(service, tombstone.claim().key());
         }
+    }
+
+    private static ClaimKey keyOf(Registration claim) {
+        return new ClaimKey(claim.client().id(), claim.instance().key());
     }
 
     /** Applies a heartbeat that another server has received from a client of this server, or of a lost one. */

@@ -158,16 +158,30 @@ final class ServiceEditor implements EditableService {
     @Override
     public void deregister(List<ClaimKey> keys) {
         List<Registration> claims = new ArrayList<>(keys.size());
+        List<InstanceKey> ofMissingClients = new ArrayList<>();
         keys.forEach(key -> noteIfUnknown(key.key()));
         for (ClaimKey key : keys) {
-            Registration claim = find(key);
-            if (claim.isRemote() && !claim.isLeased()) {
-                // The message is late: its client has moved, and has registered the instance there.
+            Registration claim = findOrNull(key);
+            if (claim == null && meansMissingClients(key)) {
+                ofMissingClients.add(key.key());
+            } else if (claim == null || (claim.isRemote() && !claim.isLeased())) {
+                // If there is a claim, the message is late: its client has moved, and has registered the instance
+                // there.
                 throw notRegistered(key);
+            } else {
+                claims.add(claim);
             }
-            claims.add(claim);
         }
         claims.forEach(shard.remoteClaims::deregister);
+        ofMissingClients.forEach(key -> shard.remoteClaims.deregisterAbandoned(held(), key));
+    }
+
+    private boolean meansMissingClients(ClaimKey key) {
+        return key.isOfEarlierConnections() ? state != null : key.isOfLease() && areAllMissing(key.key());
+    }
+
+    private boolean areAllMissing(InstanceKey key) {
+        return state != null && AddressClaims.areAllMissing(state, key);
     }
 
     /** A client may deregister an instance that it had before a restart, which consumers still keep. */
@@ -178,17 +192,20 @@ final class ServiceEditor implements EditableService {
     }
 
     @Override
-    public void deregisterAll(Client client) {
+    public void deregisterAll(Client client, @Nullable InstanceKey address) {
         boolean isHere = !(client instanceof RemoteClient);
         List<Registration> claims = new ArrayList<>(state != null && isHere ? Claims.of(client, state) : List.of());
         if (claims.isEmpty() && state != null) {
             // An address may have registered its instance with other servers of the cluster, with several in turn.
             claims.addAll(shard.remoteClaims.of(state, client.id()));
         }
-        if (claims.isEmpty()) {
+        if (!claims.isEmpty()) {
+            claims.forEach(shard.remoteClaims::deregister);
+        } else if (address != null && areAllMissing(address)) {
+            shard.remoteClaims.deregisterAbandoned(held(), address);
+        } else {
             throw RegistryException.notFound("client " + client.id() + " has registered nothing in " + name);
         }
-        claims.forEach(shard.remoteClaims::deregister);
     }
 
     void deregisterBefore(Client client, int sessionNumber) {
@@ -222,13 +239,18 @@ final class ServiceEditor implements EditableService {
     }
 
     private Registration find(ClaimKey key) {
+        Registration claim = findOrNull(key);
+        if (claim == null) {
+            throw notRegistered(key);
+        }
+        return claim;
+    }
+
+    private @Nullable Registration findOrNull(ClaimKey key) {
         Registration claim = state == null ? null : state.find(key.clientId(), key.key());
         if (claim == null && state != null) {
             claim = state.findRemote(key.clientId(), key.key());
             claim = claim == null ? shard.addresses.find(state, key) : claim;
-        }
-        if (claim == null) {
-            throw notRegistered(key);
         }
         return claim;
     }

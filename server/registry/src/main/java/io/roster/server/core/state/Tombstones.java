@@ -69,8 +69,8 @@ public final class Tombstones {
         return null;
     }
 
-    /** Adds one, unless the same or a later one of its client is known. */
-    void add(ServiceName service, Tombstone added) {
+    /** Adds one and returns true, unless the same or a later one of its client is known. */
+    boolean add(ServiceName service, Tombstone added) {
         Place place = new Place(service, added.claim().key());
         Entry before = oldestFirst.get(place);
         List<Tombstone> all = new ArrayList<>(1);
@@ -79,13 +79,14 @@ public final class Tombstones {
             for (Tombstone known : before.newestFirst()) {
                 boolean isOfClient = known.claim().equals(added.claim());
                 if (isOfClient && !added.isAfter(known)) {
-                    return;
+                    return false;
                 } else if (!isOfClient && all.size() < MAX_PER_INSTANCE) {
                     all.add(known);
                 }
             }
         }
         put(place, all);
+        return true;
     }
 
     /** A client has taken an instance from this server to another one. A member that has missed this must not take it for a removal. */

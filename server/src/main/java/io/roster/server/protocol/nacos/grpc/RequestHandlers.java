@@ -6,12 +6,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Iterables;
 import io.roster.server.admin.drain.Deregistrations;
+import io.roster.server.admin.drain.Removal;
 import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.Client;
+import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.DurableCommand.DeregisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
+import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
 import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.command.InstanceMatch;
+import io.roster.server.core.command.RegistryCommand;
+import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.NacosSelectors;
@@ -19,8 +24,10 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.ListStates;
 import io.roster.server.core.state.RegisteredSpellings;
+import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.InstanceBody;
@@ -36,6 +43,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -188,14 +196,36 @@ public final class RequestHandlers {
                         List.of(decoder.instance(instance)),
                         request.response().answering(REGISTERED));
             }
-            case DEREGISTER ->
-                commands.executeIfAuthorized(
-                        request.caller(),
-                        new ReplaceInstances(
-                                service, request.session().client(), List.of(), null, named(request.body().instance)),
-                        confirming(service, request.response().answering(DEREGISTERED)));
+            case DEREGISTER -> deregister(request, service);
             default -> request.response().send(unsupported(request.body().type));
         }
+    }
+
+    /** A connection without a registration in the service means that of an earlier one, which another member may have had. */
+    private void deregister(Request request, ServiceName service) {
+        Client client = request.session().client();
+        InstanceKey key = named(request.body().instance);
+        var command = new ReplaceInstances(service, client, List.of(), null, key);
+        Ack<@Nullable Void> answer = request.response().answering(DEREGISTERED);
+        if (key == null
+                || Registration.of(client).stream()
+                        .anyMatch(each -> each.service().equals(service))) {
+            commands.executeIfAuthorized(request.caller(), command, confirming(service, answer));
+            return;
+        }
+        InstanceKey listed =
+                registry.instanceNames().listed(service, key, client.info().address());
+        ClaimKey earlier = new ClaimKey(Tombstone.ABANDONED, listed);
+        CompletableFuture<Deregistrations.Result> done = deregistrations.complete(
+                remove(request, command),
+                () -> Removal.ofReplica(
+                        spellings.hasReplica(service, earlier, InstanceMatch.KEY),
+                        () -> remove(request, new DeregisterInstances(service, List.of(earlier)))));
+        Futures.acknowledge(done.thenApply(Deregistrations.Result::outcome), answer);
+    }
+
+    private CompletableFuture<Removal> remove(Request request, RegistryCommand<@Nullable Void> command) {
+        return Removal.of(command.service(), ack -> commands.executeIfAuthorized(request.caller(), command, ack));
     }
 
     /** Nacos ignores the instance in a deregistration, so a missing or invalid one is no error. */

@@ -22,6 +22,7 @@ import io.roster.server.admin.api.PageSize;
 import io.roster.server.admin.api.ServiceSummaries;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.drain.Deregistrations;
+import io.roster.server.admin.drain.Removal;
 import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
@@ -185,26 +186,48 @@ public final class RegistryCalls {
         ServiceName service = decoder.service(request.getService());
         commands.authorize(caller, DeregisterInstances.class, service);
         InstanceKey key = decoder.instanceKey(request.getInstance());
-        boolean isPersistent = NativeDecoder.isPersistent(request.hasEphemeral(), request.getEphemeral());
+        CompletableFuture<Deregistrations.Result> done =
+                NativeDecoder.isPersistent(request.hasEphemeral(), request.getEphemeral())
+                        ? deregisterPersistent(caller, service, key, level)
+                        : deregisterLease(caller, service, key, level);
+        return done.thenApply(result -> {
+            Futures.rethrow(result.outcome().refusal());
+            return DeregisterInstanceResponse.newBuilder()
+                    .setRevision(result.outcome().revision())
+                    .setUnconfirmed(!result.isConfirmed())
+                    .build();
+        });
+    }
 
-        RegistryCommand<@Nullable Void> command = isPersistent
-                ? new DeregisterPersistentInstances(
-                        service, spellings.persistent(service, List.of(key), InstanceMatch.KEY), InstanceMatch.KEY)
-                : new DeregisterInstances(
-                        service,
-                        claims(
-                                service,
-                                key,
-                                caller,
-                                each -> registry.instanceNames().meant(service, each, caller.from())));
-        return execute(caller, command, level)
+    private CompletableFuture<Deregistrations.Result> deregisterPersistent(
+            Caller caller, ServiceName service, InstanceKey key, Ack.Level level) {
+        List<InstanceKey> keys = spellings.persistent(service, List.of(key), InstanceMatch.KEY);
+        return execute(caller, new DeregisterPersistentInstances(service, keys, InstanceMatch.KEY), level)
                 .thenCompose(outcome -> (level == Ack.Level.LOCAL
                                 ? CompletableFuture.completedFuture(true)
                                 : deregistrations.await(service))
-                        .thenApply(isConfirmed -> DeregisterInstanceResponse.newBuilder()
-                                .setRevision(outcome.revision())
-                                .setUnconfirmed(!isConfirmed)
-                                .build()));
+                        .thenApply(isConfirmed -> new Deregistrations.Result(outcome, isConfirmed)));
+    }
+
+    private CompletableFuture<Deregistrations.Result> deregisterLease(
+            Caller caller, ServiceName service, InstanceKey key, Ack.Level level) {
+        UnaryOperator<InstanceKey> listing = each -> registry.instanceNames().meant(service, each, caller.from());
+        return deregistrations.complete(remove(caller, service, claims(service, key, caller, listing), level), () -> {
+            List<ClaimKey> claims = claims(service, key, caller, listing);
+            return Removal.ofReplica(
+                    spellings.hasReplica(service, claims.get(0), InstanceMatch.KEY),
+                    () -> remove(caller, service, claims, level));
+        });
+    }
+
+    private CompletableFuture<Removal> remove(
+            Caller caller, ServiceName service, List<ClaimKey> claims, Ack.Level level) {
+        var command = new DeregisterInstances(service, claims);
+        return Removal.of(service, ack -> commands.executeIfAuthorized(caller, command, Ack.at(level, ack)))
+                .thenApply(
+                        removal -> level != Ack.Level.LOCAL && removal.outcome().isApplied()
+                                ? removal
+                                : removal.withoutSubscribers());
     }
 
     private CompletableFuture<HeartbeatResponse> heartbeat(

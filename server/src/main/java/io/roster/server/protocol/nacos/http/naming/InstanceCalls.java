@@ -6,6 +6,7 @@ import static io.roster.server.protocol.nacos.http.call.NacosCalls.object;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.roster.server.admin.drain.Deregistrations;
+import io.roster.server.admin.drain.Removal;
 import io.roster.server.admin.services.OverrideOperations;
 import io.roster.server.admin.services.OverrideRequest;
 import io.roster.server.client.Client;
@@ -19,6 +20,7 @@ import io.roster.server.core.command.EphemeralCommand.DeregisterAll;
 import io.roster.server.core.command.EphemeralCommand.DeregisterInstances;
 import io.roster.server.core.command.EphemeralCommand.ReplaceInstances;
 import io.roster.server.core.command.InstanceMatch;
+import io.roster.server.core.command.RegistryCommand;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -30,6 +32,7 @@ import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.http.call.ErrorCode;
 import io.roster.server.protocol.nacos.http.call.FormReader;
@@ -44,6 +47,7 @@ import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.Parameters;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Requests for one instance: registration by its application, and its overrides. Thread: any. */
@@ -145,29 +149,67 @@ final class InstanceCalls {
         boolean isEphemeral = exchange.parameters().flag("ephemeral", true);
         InstanceKey sent = reader.key(exchange.parameters());
         InstanceKey key = search.meant(exchange, service, sent);
-        Ack<@Nullable Void> answer = deregistrations.confirming(service, exchange.whenDone(outcome -> {
-            if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
-                answerWithoutRemoval(exchange, service, key);
-            } else {
-                Futures.rethrow(outcome.refusal());
-                exchange.data("ok");
-            }
-        }));
         if (!isEphemeral) {
             List<InstanceKey> keys = spellings.persistent(service, List.of(key), InstanceMatch.ADDRESS);
+            Ack<@Nullable Void> answer = exchange.whenDone(outcome -> answer(exchange, service, key, outcome));
             commands.executeIfAuthorized(
-                    exchange.caller(), new DeregisterPersistentInstances(service, keys, InstanceMatch.ADDRESS), answer);
+                    exchange.caller(),
+                    new DeregisterPersistentInstances(service, keys, InstanceMatch.ADDRESS),
+                    deregistrations.confirming(service, answer));
             return;
         }
-        List<ClaimKey> claims = spellings.leased(
+        exchange.answerWhen(
+                deregistrations.complete(
+                        remove(exchange, service, leases(exchange, service, sent)),
+                        () -> removeReplica(exchange, service, leases(exchange, service, sent))),
+                result -> {
+                    List<ClaimKey> claims = leases(exchange, service, sent);
+                    if (result.outcome().isRefusedWith(RegistryException.Code.NOT_FOUND)
+                            && spellings.find(service, claims.get(0), InstanceMatch.ADDRESS) != null) {
+                        answerAfterArrival(exchange, service, claims);
+                    } else {
+                        answer(exchange, service, key, result.outcome());
+                    }
+                });
+    }
+
+    /** A lease has arrived during the wait. A slow member's replica is removed, and a later registration here stays. */
+    private void answerAfterArrival(Exchange exchange, ServiceName service, List<ClaimKey> claims) {
+        exchange.answerWhen(removeReplica(exchange, service, claims), removal -> {
+            Futures.rethrow(removal.isNotFound() ? null : removal.outcome().refusal());
+            exchange.data("ok");
+        });
+    }
+
+    private List<ClaimKey> leases(Exchange exchange, ServiceName service, InstanceKey sent) {
+        return spellings.leased(
                 service, sent, InstanceMatch.ADDRESS, exchange.from(), each -> search.meant(exchange, service, each));
-        Client client = clients.find(claims.get(0).clientId());
-        if (claims.size() > 1) {
-            commands.executeIfAuthorized(exchange.caller(), new DeregisterInstances(service, claims), answer);
-        } else if (client == null) {
+    }
+
+    private CompletableFuture<Removal> remove(Exchange exchange, ServiceName service, List<ClaimKey> claims) {
+        ClaimKey first = claims.get(0);
+        Client client = clients.find(first.clientId());
+        RegistryCommand<@Nullable Void> command = claims.size() > 1 || client == null
+                ? new DeregisterInstances(service, claims)
+                : new DeregisterAll(service, client, first.key());
+        // Only a repeated request, whose address is still known, waits for the subscribers although it removes nothing.
+        return Removal.of(service, ack -> commands.executeIfAuthorized(exchange.caller(), command, ack))
+                .thenApply(removal ->
+                        client != null || removal.outcome().isApplied() ? removal : removal.withoutSubscribers());
+    }
+
+    private CompletableFuture<Removal> removeReplica(Exchange exchange, ServiceName service, List<ClaimKey> claims) {
+        return Removal.ofReplica(
+                spellings.hasReplica(service, claims.get(0), InstanceMatch.ADDRESS),
+                () -> remove(exchange, service, claims));
+    }
+
+    private void answer(Exchange exchange, ServiceName service, InstanceKey key, Outcome<@Nullable Void> outcome) {
+        if (outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)) {
             answerWithoutRemoval(exchange, service, key);
         } else {
-            commands.executeIfAuthorized(exchange.caller(), new DeregisterAll(service, client), answer);
+            Futures.rethrow(outcome.refusal());
+            exchange.data("ok");
         }
     }
 
@@ -183,11 +225,6 @@ final class InstanceCalls {
                 registry.lists().states().removed().add(registry.snapshot(service), key);
                 exchange.data("ok");
                 return;
-            }
-            if (found.registration().isLeased() && !found.registration().hasSpelling(key.ip())) {
-                // Its replica has arrived since the search for other spellings.
-                throw NacosError.notFound(InstanceSearch.text(service, key) + " is registered as "
-                        + found.registration().instance().key().ip() + "; deregister it with that spelling");
             }
             throw NacosError.notFound(InstanceSearch.text(service, key)
                     + (found.registration().instance().isPersistent()
