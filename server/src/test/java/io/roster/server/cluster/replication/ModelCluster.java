@@ -24,6 +24,7 @@ final class ModelCluster {
 
     private final TestCluster cluster;
     private final Promises promises;
+    private final ShortRuns shortRuns;
     private final Map<Integer, ModelProgram> programs = new TreeMap<>();
     private final Map<Integer, Disk> disks = new HashMap<>();
     private int addresses;
@@ -32,6 +33,7 @@ final class ModelCluster {
     private ModelCluster(Schedule schedule) {
         cluster = new TestCluster(schedule.members(), new Random(schedule.seed()));
         promises = new Promises(cluster);
+        shortRuns = new ShortRuns(this, promises);
     }
 
     /** Fails if the schedule breaks a promise. */
@@ -60,6 +62,9 @@ final class ModelCluster {
         switch (step.action()) {
             case REGISTER -> program(first).register(SERVICES.get(last));
             case DEREGISTER -> program(first).deregister(SERVICES.get(last));
+            case SHORT_RUN -> shortRuns.run(first, last);
+            case SHORT_RUN_AFTER_CRASH ->
+                shortRuns.runAfterCrash(first, step.numbers().get(1), last);
             case MOVE -> program(first).moveTo(last);
             case END, CRASH -> {
                 program(first).end(step.action() == Schedule.Action.END);
@@ -86,6 +91,7 @@ final class ModelCluster {
             case POWER_FAILURE -> {
                 members().forEach(this::save);
                 members().forEach(cluster::kill);
+                shortRuns.forgetFailedMembers();
                 promises.note(this, programs.values());
                 start(first, disks.getOrDefault(first, Disk.EMPTY));
             }
@@ -93,6 +99,7 @@ final class ModelCluster {
                 ifRunning(first, () -> cluster.node(first).loops().setWallClock(-TimeUnit.HOURS.toMillis(last)));
             case WAIT -> IntStream.rangeClosed(1, first).forEach(each -> tick());
         }
+        shortRuns.forgetFailedMembers();
         promises.note(this, programs.values());
     }
 
@@ -131,6 +138,7 @@ final class ModelCluster {
         cluster.pass(TICK_MS);
         nowMs += TICK_MS;
         promises.check(this, programs.values());
+        shortRuns.check();
     }
 
     private void heal() {

@@ -124,6 +124,11 @@ final class Promises {
         wish.wasListed[member] |= isListed && isCertain;
     }
 
+    /** Whether all servers had found a way to each other by some time, and no link or member has changed since. */
+    boolean isCalmSince(long sinceMs) {
+        return sinceMs - Math.max(faultMs, splitMs) >= SOON_MS;
+    }
+
     /** Checks what must hold some time after the last fault. */
     void checkAtTheEnd(Collection<ModelProgram> programs) {
         assertThat(areListsTrue(programs))

@@ -25,6 +25,8 @@ record Schedule(int members, long seed, List<Step> steps) {
     enum Action {
         REGISTER(4, "program P registers in service S"),
         DEREGISTER(3, "program P deregisters from service S"),
+        SHORT_RUN(3, "an address registers at member M and deregisters at member M"),
+        SHORT_RUN_AFTER_CRASH(2, "an address crashes at member M, registers at member M and deregisters at member M"),
         MOVE(5, "program P moves to member M"),
         END(1, "program P ends"),
         CRASH(1, "program P crashes"),
