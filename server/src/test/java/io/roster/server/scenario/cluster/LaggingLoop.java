@@ -6,13 +6,12 @@ import io.roster.server.loop.EventLoop;
 
 /**
  * Makes a member replicate late. A member holds a change back for a millisecond or two if it has just sent another one.
- * With this loop's coarse clock that is nearly always so, and such short timers take much longer.
+ * With this loop's coarse clock that is nearly always so, and that timer takes much longer.
  */
 record LaggingLoop(EventLoop real) implements EventLoop {
 
-    private static final long TICK_MS = 200;
-    private static final long SHORT_MS = 2;
-    private static final long LAG_MS = 400;
+    private static final long TICK_MS = 500;
+    private static final long LAG_MS = 1_000;
 
     @Override
     public long nowMs() {
@@ -36,7 +35,8 @@ record LaggingLoop(EventLoop real) implements EventLoop {
 
     @Override
     public EventLoop.Timer after(long delayMs, Runnable task) {
-        return real.after(delayMs > 0 && delayMs <= SHORT_MS ? LAG_MS : delayMs, task);
+        boolean sendsChanges = task.getClass().getNestHost().getSimpleName().equals("Feed");
+        return real.after(sendsChanges ? LAG_MS : delayMs, task);
     }
 
     @Override
