@@ -129,14 +129,7 @@ final class ClusterGroup implements ServerGroup, AutoCloseable {
         this.configClients = new ConfigClients(membership, calls, progress, base.configClients());
         var questions = new OperatorQuestions(calls, membership, configClients);
         var subscribers = new SubscriberReports(
-                membership,
-                calls,
-                node.registry(),
-                node.propagation(),
-                node.returning(),
-                node.awaitedPolls(),
-                loop,
-                progress);
+                membership, calls, node.registry(), node.propagation(), node.returning(), loop, progress);
         this.agreement = new MemberAgreement(known, membership, calls, durable, loop, base.workers());
         this.watcher = new MemberWatcher(source, members, agreement::onList, base.workers());
         var changes = new MemberChanges(source, agreement, membership, sharedLog, calls, watcher);

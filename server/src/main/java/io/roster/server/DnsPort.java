@@ -31,8 +31,13 @@ record DnsPort(InetSocketAddress address, DnsServer server) {
         }
         InetSocketAddress address =
                 new InetSocketAddress(config.bind(), config.dns().port());
-        DnsServer server =
-                new DnsServer(node.registry(), access, settings, reachable(address.getAddress()), queries.overDns());
+        DnsServer server = new DnsServer(
+                node.registry(),
+                node.propagation(),
+                access,
+                settings,
+                reachable(address.getAddress()),
+                queries.overDns());
         return new DnsPort(address, server);
     }
 

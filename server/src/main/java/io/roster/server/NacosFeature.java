@@ -109,7 +109,7 @@ public final class NacosFeature {
      *
      * @param contextPath where the Nacos APIs begin: empty, or {@code /} and a path
      * @param udpSource the address from which lists are pushed by UDP
-     * @param maxUdpSubscribers how many lists are pushed by UDP; further clients poll
+     * @param maxUdpSubscribers how many lists are pushed by UDP; further clients poll. 0: as many as fit into the memory
      */
     public NacosHttpApi http(
             Supplier<Metrics> metrics,
@@ -119,14 +119,14 @@ public final class NacosFeature {
             InetSocketAddress udpSource,
             int maxUdpSubscribers) {
         UdpPush udp = new UdpPush(
+                node.registry(),
                 node.fanouts(),
                 node.polled(),
                 node.awaitedPolls(),
                 node.propagation(),
-                node.registry().limits(),
                 switches,
                 udpSource,
-                maxUdpSubscribers,
+                maxUdpSubscribers == 0 ? Integer.MAX_VALUE : maxUdpSubscribers,
                 parts.limits.listening());
         access.onChange(udp::reauthorize);
         Supplier<List<NacosRoutes>> routes = () -> {

@@ -113,6 +113,8 @@ class ArchitectureTest {
             "transport.netty.NettyEventLoops",
             // It may wait for days, and would occupy a worker.
             "DelayedStart",
+            // It reads for as long as the server runs.
+            "protocol.nacos.udp.UdpSocket",
             // Logins and identity providers.
             "security.authentication.Issuers",
             "security.authentication.PasswordChecks",

@@ -150,6 +150,7 @@ class EurekaMoveIT {
                 "drain",
                 "stock",
                 "127.0.0.1:" + stock,
+                "--timeout=15s",
                 "--server=127.0.0.1:" + cluster.ports().get(0))) {
             assertThat(drain.exitCode()).as("%s", drain.output()).isEqualTo(1);
             assertThat(drain.output()).anyMatch(line -> line.contains("Eureka clients poll"));

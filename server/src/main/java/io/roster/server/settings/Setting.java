@@ -407,9 +407,10 @@ public enum Setting {
             Group.HTTP, "33554432", ValueType.bytes(1, 64 << 20), "Maximum size of the body of an HTTP request."),
     MAX_UDP_SUBSCRIBERS(
             Group.HTTP,
-            "10000",
-            ValueType.COUNT,
-            "Maximum number of UDP subscriptions (Nacos 1.x clients); further clients only poll."),
+            "0",
+            ValueType.number("COUNT", 0, Integer.MAX_VALUE),
+            "Maximum number of UDP subscriptions (Nacos 1.x clients); further clients only poll. 0: only"
+                    + " max-held-bytes limits them, with a share for each user."),
     DNS_PORT(
             Group.DNS,
             "",

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 
 /** The {@link Fanout} of each push loop. Thread: any. */
@@ -18,6 +19,7 @@ public final class Fanouts {
     private final List<Fanout> all;
     private final LostSubscribers lost = new LostSubscribers();
     private final AtomicInteger next = new AtomicInteger();
+    private final LongAdder rejectedPolls = new LongAdder();
 
     /** Creates a fanout for each loop. */
     public Fanouts(Registry registry, List<? extends EventLoop> loops) {
@@ -120,6 +122,11 @@ public final class Fanouts {
         return all.stream()
                 .mapToLong(fanout -> fanout.slowConsumers().disconnected())
                 .sum();
+    }
+
+    /** Counts the polls of Nacos 1.x clients that got no subscription because of a limit. */
+    public LongAdder rejectedPolls() {
+        return rejectedPolls;
     }
 
     /** How many subscriptions all streams have. */

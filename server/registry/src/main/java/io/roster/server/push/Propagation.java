@@ -43,6 +43,7 @@ public final class Propagation {
     private final AtomicInteger waits = new AtomicInteger();
 
     private final List<Function<ServiceSnapshot, PollingDelay>> pollers = new CopyOnWriteArrayList<>();
+    private final List<Function<ServiceName, CacheExpiry>> caches = new CopyOnWriteArrayList<>();
     private volatile long polledMs;
 
     public Propagation(Registry registry, Fanouts fanouts, ReturningSubscribers returning) {
@@ -72,6 +73,21 @@ public final class Propagation {
     public PollingDelay pollingDelay(ServiceName service) {
         ServiceSnapshot list = registry.snapshot(service);
         return pollers.stream().map(each -> each.apply(list)).reduce(PollingDelay.NONE, PollingDelay::max);
+    }
+
+    /** Adds a protocol whose responses say how long they may be cached. */
+    public void addCaches(Function<ServiceName, CacheExpiry> expiry) {
+        caches.add(expiry);
+    }
+
+    /** Until when consumers of this server may cache an old list. {@link #await} does not wait for them. */
+    public CacheExpiry cacheExpiry(ServiceName service) {
+        return caches.stream().map(each -> each.apply(service)).reduce(CacheExpiry.NONE, CacheExpiry::max);
+    }
+
+    /** When an earlier run or a lost member may last have responded to a consumer; {@link Long#MIN_VALUE} if never. */
+    public long lastUnknownResponseMs() {
+        return returning.lastUnknownResponseMs();
     }
 
     /**

@@ -22,7 +22,8 @@ public final class ReturningSubscribers {
     private final StartupGrace grace;
     private final AwaitedPolls polls;
     private final List<OtherMembers> cluster = new CopyOnWriteArrayList<>();
-    private volatile long restartUntilMs = Long.MIN_VALUE;
+    private volatile long startMs = Long.MIN_VALUE;
+    private volatile long memberLostMs = Long.MIN_VALUE;
     private volatile boolean hadEarlierRun;
     private volatile boolean isStopping;
 
@@ -39,7 +40,7 @@ public final class ReturningSubscribers {
 
     /** Clients can connect from now on. The startup grace can shorten their time to return, but not prolong it. */
     public void onStart() {
-        restartUntilMs = loop.nowMs() + AFTER_RESTART_MS;
+        startMs = loop.nowMs();
         polls.onStart();
     }
 
@@ -53,6 +54,17 @@ public final class ReturningSubscribers {
     public void onJoin(OtherMembers others) {
         cluster.add(others);
         polls.expectFromElsewhere();
+    }
+
+    /** A run of another member has ended, or cannot be reached any more. */
+    public void onMemberLost() {
+        memberLostMs = loop.nowMs();
+        polls.onMemberLost();
+    }
+
+    /** When a server that cannot be asked may last have responded to a consumer; {@link Long#MIN_VALUE} if never. */
+    long lastUnknownResponseMs() {
+        return hadEarlierRun ? Math.max(startMs, memberLostMs) : memberLostMs;
     }
 
     public void onStopping() {
@@ -69,7 +81,7 @@ public final class ReturningSubscribers {
             doubt = doubt.max(new Doubt(Doubt.OPEN_END, "a server is stopping"));
         }
         if (hadEarlierRun && !grace.isOver()) {
-            doubt = doubt.max(new Doubt(restartUntilMs, "a server has just restarted"));
+            doubt = doubt.max(new Doubt(startMs + AFTER_RESTART_MS, "a server has just restarted"));
         }
         return doubt.max(polls.doubtAbout(service));
     }

@@ -17,6 +17,7 @@ import java.util.Set;
  * @param problem why the report is incomplete, or empty
  * @param lostMembers the servers that count as lost, sorted. Their subscribers are unknown, and are not waited for.
  * @param mayBePolled whether another server may have clients that poll; see {@link Propagation#mayBePolled}
+ * @param cached until when consumers of other servers may cache an old list; see {@link Propagation#cacheExpiry}
  */
 public record SubscriberReport(
         int subscribers,
@@ -24,7 +25,8 @@ public record SubscriberReport(
         List<SubscriberProgress> progress,
         String problem,
         List<String> lostMembers,
-        boolean mayBePolled) {
+        boolean mayBePolled,
+        CacheExpiry cached) {
 
     /** The most subscribers that a report names. */
     public static final int MAX_PROGRESS = 1_000;
@@ -33,21 +35,22 @@ public record SubscriberReport(
     public static final SubscriberReport EMPTY = new SubscriberReport(0, 0, List.of(), "");
 
     /** The report of a server that is gone. Its subscribers have moved, but clients that poll may not have noticed yet. */
-    public static final SubscriberReport GONE = new SubscriberReport(0, 0, List.of(), "", List.of(), true);
+    public static final SubscriberReport GONE =
+            new SubscriberReport(0, 0, List.of(), "", List.of(), true, CacheExpiry.NONE);
 
     /** A report that leaves no server out. */
     public SubscriberReport(int subscribers, int behind, List<SubscriberProgress> progress, String problem) {
-        this(subscribers, behind, progress, problem, List.of(), false);
+        this(subscribers, behind, progress, problem, List.of(), false, CacheExpiry.NONE);
     }
 
     /** The report of a server that counts as lost. */
     public static SubscriberReport lost(String member) {
-        return new SubscriberReport(0, 0, List.of(), "", List.of(member), true);
+        return new SubscriberReport(0, 0, List.of(), "", List.of(member), true, CacheExpiry.NONE);
     }
 
     /** The report of a server that could not be asked. */
     public static SubscriberReport unknown(String problem) {
-        return new SubscriberReport(0, 0, List.of(), problem, List.of(), !problem.isEmpty());
+        return new SubscriberReport(0, 0, List.of(), problem, List.of(), !problem.isEmpty(), CacheExpiry.NONE);
     }
 
     /** Whether all subscribers have the list, except for those of lost servers. */
@@ -80,6 +83,7 @@ public record SubscriberReport(
                         .distinct()
                         .sorted()
                         .toList(),
-                reports.stream().anyMatch(SubscriberReport::mayBePolled));
+                reports.stream().anyMatch(SubscriberReport::mayBePolled),
+                reports.stream().map(SubscriberReport::cached).reduce(CacheExpiry.NONE, CacheExpiry::max));
     }
 }

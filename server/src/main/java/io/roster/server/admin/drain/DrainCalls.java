@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.drain;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.roster.proto.v1.AddressInTraffic;
 import io.roster.proto.v1.DrainAllRequest;
@@ -37,7 +38,6 @@ import io.roster.server.text.Text;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -156,12 +156,15 @@ public final class DrainCalls {
         Selection selection = Selection.of(access, decoder, caller, selector, "Drain")
                 .startedBy(caller, request.getReason(), nowMs(), request.getHold());
         long timeoutMs = PropagationCalls.timeoutMs(request.getTimeoutMs(), DEFAULT_TIMEOUT_MS);
+        PollingWait polls = pollingWait(request.getTimeoutMs(), request.getCallerAwaitsPolls());
         return startOne(caller, selection, Integer.toUnsignedLong(request.getMinHealthy()))
                 .thenCompose(one -> {
                     DurableDrains.Entry entry = drains.entry(
                             one.service(), storedKey(one, one.selected().get(0)));
                     return propagation
                             .await(caller, one.service(), 0, timeoutMs)
+                            .thenCompose(report -> polls.finish(selection, Map.of(one.service(), report)))
+                            .thenApply(reports -> Iterables.getOnlyElement(reports.values()))
                             .thenCombine(
                                     one.emptiesACluster()
                                             ? callers.of(one.service())
@@ -176,6 +179,12 @@ public final class DrainCalls {
                                     .thenApply(found ->
                                             response.addAllStillInTraffic(found).build()));
                 });
+    }
+
+    /** Without a timeout, clients that poll get as much time as a call can have. */
+    private PollingWait pollingWait(long requestedMs, boolean isLeftToCaller) {
+        long timeoutMs = isLeftToCaller ? 0 : PropagationCalls.timeoutMs(requestedMs, PropagationCalls.MAX_TIMEOUT_MS);
+        return new PollingWait(registry, registry.nowMs() + timeoutMs);
     }
 
     private CompletableFuture<Forecast> startOne(Caller caller, Selection selection, long minHealthy) {
@@ -243,6 +252,7 @@ public final class DrainCalls {
                 .asStored(drains)
                 .get(0);
         long deadlineMs = registry.nowMs() + PropagationCalls.timeoutMs(request.getTimeoutMs(), DEFAULT_TIMEOUT_MS);
+        PollingWait polls = pollingWait(request.getTimeoutMs(), request.getCallerAwaitsPolls());
         Found found;
         if (request.hasConfirmed()) {
             found = startIfSafe(caller, selection, all -> impact.checkConfirmed(all, request.getConfirmed()));
@@ -252,10 +262,12 @@ public final class DrainCalls {
         } else {
             found = startIfSafe(caller, selection, impact::check);
         }
-        Map<ServiceName, Propagation> reports = DrainEffects.forEach(
+        Map<ServiceName, Propagation> pushed = DrainEffects.forEach(
                 Lists.transform(found.services(), Forecast::service),
                 service ->
                         propagation.await(caller, service, 0, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs())));
+        Map<ServiceName, Propagation> reports = polls.finish(selection, pushed).join();
+        Propagation polling = PollingWait.longest(reports.values());
         Map<ServiceName, ServiceEffect.Builder> effects = impact.of(found.services());
         reports.forEach((service, report) -> Objects.requireNonNull(effects.get(service))
                 .setBehind(report.getBehind())
@@ -265,7 +277,8 @@ public final class DrainCalls {
                 .setMigrating(isMigrating(found.services()))
                 .setDetails(Selection.details(selection.drain()))
                 .setAlreadyDrained(found.drainedBy(selection))
-                .setPollingMs(pollingMs(reports.values()))
+                .setPollingMs(polling.getPollingMs())
+                .setPollingClients(polling.getPollingClients())
                 .addAllStillInTraffic(
                         stillInTraffic(caller, selection, found.services()).join())
                 .setExpiryMs(expiryMs(selection, found.services()))
@@ -292,12 +305,6 @@ public final class DrainCalls {
                         .flatMap(each -> each.selected().stream())
                         .allMatch(each -> each.drains().stream().anyMatch(Drain::isHeld));
         return isHeld ? 0 : registry.limits().overrides().expiryMs();
-    }
-
-    private static long pollingMs(Collection<Propagation> reports) {
-        return reports.stream().allMatch(each -> each.getComplete() || each.getPollingMs() > 0)
-                ? reports.stream().mapToLong(Propagation::getPollingMs).max().orElse(0)
-                : 0;
     }
 
     /** The log rejects a drain if another has started since its check. It is then checked again. */

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 public final class PropagationCalls {
 
     /** The longest time that a call may wait. HTTP connections without traffic are closed later. */
-    private static final long MAX_TIMEOUT_MS = 30_000;
+    static final long MAX_TIMEOUT_MS = 30_000;
 
     private static final long DEFAULT_TIMEOUT_MS = 10_000;
 
@@ -69,7 +69,9 @@ public final class PropagationCalls {
                 throw RegistryException.invalid(
                         "revision", Long.toUnsignedString(request.getRevision()), "a revision of the service");
             }
-            return await(caller, service, request.getRevision(), timeoutMs(request.getTimeoutMs(), DEFAULT_TIMEOUT_MS));
+            long timeoutMs = timeoutMs(request.getTimeoutMs(), DEFAULT_TIMEOUT_MS);
+            PollingWait polls = new PollingWait(registry, registry.nowMs() + timeoutMs);
+            return await(caller, service, request.getRevision(), timeoutMs).thenCompose(polls::finish);
         });
     }
 
@@ -108,10 +110,17 @@ public final class PropagationCalls {
                             return message(
                                     registry.snapshot(service),
                                     SubscriberReport.sum(List.of(missing, own, others)),
-                                    propagation.mayBePolled() || others.mayBePolled()
-                                            ? atStart.max(propagation.pollingDelay(service))
-                                            : PollingDelay.NONE);
+                                    pollingDelay(service, atStart, others));
                         });
+    }
+
+    /** The longest delay on any member. */
+    private PollingDelay pollingDelay(ServiceName service, PollingDelay atStart, SubscriberReport others) {
+        PollingDelay cached =
+                propagation.cacheExpiry(service).max(others.cached()).delayAt(registry.nowMs());
+        return propagation.mayBePolled() || others.mayBePolled()
+                ? cached.max(atStart).max(propagation.pollingDelay(service))
+                : cached;
     }
 
     private static Propagation message(ServiceSnapshot current, SubscriberReport pushed, PollingDelay polling) {
@@ -124,6 +133,7 @@ public final class PropagationCalls {
                 .setComplete(report.isComplete())
                 .setProblem(report.problem())
                 .setPollingMs(pushed.isComplete() ? polling.leftMs() : 0)
+                .setPollingClients(pushed.isComplete() ? polling.clients() : "")
                 .addAllLostMembers(report.lostMembers())
                 .setSubscribers(report.subscribers())
                 .setBehind(report.behind());

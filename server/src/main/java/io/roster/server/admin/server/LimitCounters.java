@@ -45,7 +45,8 @@ public record LimitCounters(
         counters.counter("roster_refusals", "Rejections because of a limit")
                 .summed("rejected_commands", registry.stats().rejectedCommands(), "of", "command")
                 .summed("rejected_streams", streams.rejectedCount(), "of", "stream")
-                .summed("rejected_connections", sum(port -> port.connections().rejectedCount()), "of", "connection");
+                .summed("rejected_connections", sum(port -> port.connections().rejectedCount()), "of", "connection")
+                .derived(fanouts.rejectedPolls().sum(), "of", "udp-subscription");
         counters.counter("roster_slow_consumers", "Slow consumers that were disconnected")
                 .summed("slow_consumers", fanouts.slowConsumersDisconnected(), "of", "stream")
                 .summed("slow_consumer_connections", unread.disconnectedCount(), "of", "connection");

@@ -24,9 +24,11 @@ import io.roster.server.cli.command.common.Table;
 import io.roster.server.text.Durations;
 import io.roster.server.text.Host;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,8 +40,8 @@ final class DrainCommands {
 
     @Command(
             description = "Takes an instance, host, zone or application out of traffic for a graceful shutdown, and "
-                    + "waits until every subscriber has the new list. Exits with 1 if the wait for subscribers "
-                    + "times out.")
+                    + "waits until every subscriber has the new list, and cached lists have expired. Exits with 1 "
+                    + "if the wait times out.")
     static final class Drain extends SelectingCommand {
 
         @Parameters(
@@ -85,11 +87,10 @@ final class DrainCommands {
                 names = "--timeout",
                 paramLabel = "SECONDS",
                 converter = DurationOptions.Seconds.class,
-                defaultValue = "15",
-                description =
-                        "How many seconds to wait for consumers. Subscribers get at most 30 of them. Use 90 to wait "
-                                + "for Eureka clients, which poll. Default: 15.")
-        private int timeoutS;
+                description = "How many seconds to wait for consumers. Subscribers get at most 30 of them. Default: 15 "
+                        + "for subscribers, and as long as Eureka clients, DNS resolvers and Nacos 1.x clients may "
+                        + "cache the old list.")
+        private @Nullable Integer timeoutS;
 
         @Override
         protected void run(Connection server, PrintWriter out) {
@@ -112,7 +113,8 @@ final class DrainCommands {
                 dryRun(server, selector, out);
                 return;
             }
-            DrainWait wait = new DrainWait(server, selector, invocation, timeoutS * 1_000L);
+            Duration timeout = timeoutS == null ? null : Duration.ofSeconds(timeoutS);
+            DrainWait wait = new DrainWait(server, selector, invocation, timeout);
             if (!(isSelecting() ? drainAll(server, selector, wait, out) : drainOne(server, selector, wait, out))) {
                 throw wait.unconfirmed();
             }
@@ -126,6 +128,7 @@ final class DrainCommands {
                             .setHold(isHeld)
                             .setReason(reason)
                             .setTimeoutMs(wait.serverTimeoutMs())
+                            .setCallerAwaitsPolls(true)
                             .build()));
             print(effect, out);
             effect.getServicesList().stream()
@@ -165,6 +168,7 @@ final class DrainCommands {
                             .setReason(reason)
                             .setKeepListed(isKeptListed)
                             .setTimeoutMs(wait.serverTimeoutMs())
+                            .setCallerAwaitsPolls(true)
                             .build());
             last.check(invocation);
             DrainResponse drained = wait.finish(started);

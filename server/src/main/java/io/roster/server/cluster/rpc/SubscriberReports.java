@@ -19,7 +19,8 @@ import io.roster.server.core.model.View;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
-import io.roster.server.push.AwaitedPolls;
+import io.roster.server.push.CacheExpiry;
+import io.roster.server.push.PollingDelay;
 import io.roster.server.push.Propagation;
 import io.roster.server.push.ReturningSubscribers;
 import io.roster.server.push.SubscriberProgress;
@@ -69,7 +70,6 @@ public final class SubscriberReports implements OtherSubscribers {
             Registry registry,
             Propagation propagation,
             ReturningSubscribers returning,
-            AwaitedPolls polls,
             EventLoop loop,
             LogProgress log) {
         this.log = log;
@@ -81,7 +81,7 @@ public final class SubscriberReports implements OtherSubscribers {
         membership.questions().answerWith(this::behindHere);
         returning.onJoin(new MemberDepartures(() -> membership.view().members(), loop, () -> {
             propagation.expectPolls();
-            polls.onMemberLost();
+            returning.onMemberLost();
         }));
     }
 
@@ -241,15 +241,18 @@ public final class SubscriberReports implements OtherSubscribers {
                                     Math.max(1, deadlineMs - loop.nowMs()),
                                     request.getSkipSilent()));
                 })
-                .thenApply(this::stored);
+                .thenApply(report -> stored(report, propagation.cacheExpiry(service)));
     }
 
-    private io.roster.proto.cluster.v1.SubscriberReport stored(SubscriberReport report) {
+    private io.roster.proto.cluster.v1.SubscriberReport stored(SubscriberReport report, CacheExpiry cached) {
+        PollingDelay delay = cached.delayAt(loop.nowMs());
         io.roster.proto.cluster.v1.SubscriberReport.Builder message =
                 io.roster.proto.cluster.v1.SubscriberReport.newBuilder()
                         .setSubscribers(report.subscribers())
                         .setBehind(report.behind())
                         .setUnpolled(!propagation.mayBePolled())
+                        .setCachedMs(delay.leftMs())
+                        .setCachedBy(delay.clients())
                         .setProblem(report.problem());
         report.progress()
                 .forEach(each -> message.addStates(SubscriberState.newBuilder()
@@ -264,7 +267,7 @@ public final class SubscriberReports implements OtherSubscribers {
         return message.build();
     }
 
-    private static SubscriberReport report(String member, io.roster.proto.cluster.v1.SubscriberReport message) {
+    private SubscriberReport report(String member, io.roster.proto.cluster.v1.SubscriberReport message) {
         return new SubscriberReport(
                 message.getSubscribers(),
                 message.getBehind(),
@@ -281,6 +284,7 @@ public final class SubscriberReports implements OtherSubscribers {
                         .toList(),
                 message.getProblem(),
                 List.of(),
-                !message.getUnpolled());
+                !message.getUnpolled(),
+                new CacheExpiry(loop.nowMs() + message.getCachedMs(), message.getCachedBy()));
     }
 }

@@ -10,6 +10,7 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.ListStates;
 import io.roster.server.core.state.Registry;
+import io.roster.server.push.Propagation;
 import io.roster.server.security.AccessControl;
 import io.roster.server.text.ListingText;
 import io.roster.server.text.Sentence;
@@ -50,6 +51,7 @@ public final class DnsServer implements DnsHandler {
     private final ServiceIndex services;
     private final DnsZones zones;
     private final ServiceRecords records;
+    private final ResolverCaches caches;
     private final AnswerLimit limit;
     private final LongAdder queries;
 
@@ -61,15 +63,22 @@ public final class DnsServer implements DnsHandler {
      * @param queries counts the queries
      */
     public DnsServer(
-            Registry registry, AccessControl access, DnsSettings settings, InetAddress self, LongAdder queries) {
+            Registry registry,
+            Propagation propagation,
+            AccessControl access,
+            DnsSettings settings,
+            InetAddress self,
+            LongAdder queries) {
         this.services = new ServiceIndex(settings.shownNamespaces(), access);
         this.registry = registry;
         this.settings = settings;
         this.zones = new DnsZones(settings.zone(), services, self);
         this.records = new ServiceRecords(zones, settings);
+        this.caches = new ResolverCaches(registry, propagation, settings);
         this.limit = new AnswerLimit(settings.answersPerSecond(), System::nanoTime);
         this.queries = queries;
         services.follow(registry);
+        propagation.addCaches(caches::expiryOf);
         // The first answer would otherwise take 100 ms, because the classes are loaded then.
         var unused = respond(
                 Message.newQuery(Record.newRecord(zones.server(), Type.A, DClass.IN))
@@ -154,7 +163,7 @@ public final class DnsServer implements DnsHandler {
             // RFC 8482: all records of a name would be a long answer, which attackers like.
             return one(new HINFORecord(Name.root, DClass.IN, settings.ttlSeconds(), "RFC8482", ""));
         } else if (node instanceof DnsNode.Service service && ServiceRecords.TYPES.contains(type)) {
-            return ofService(service, type, from);
+            return recorded(service, type, from);
         } else if (node instanceof DnsNode.Address address && type == ServiceRecords.typeOf(address.address())) {
             return one(records.address(Name.root, address.address()));
         } else if (node instanceof DnsNode.Reverse reverse && type == Type.PTR) {
@@ -165,6 +174,17 @@ public final class DnsServer implements DnsHandler {
             return one(new NSRecord(Name.root, DClass.IN, settings.ttlSeconds(), zones.server()));
         }
         return RecordSet.EMPTY;
+    }
+
+    /** The records of a service. Drains wait for their TTL. */
+    private RecordSet recorded(DnsNode.Service service, int type, InetAddress from) {
+        ServiceSnapshot list = registry.snapshot(service.name());
+        RecordSet found = ofService(service, type, from);
+        if (found.isEmpty() || caches.onResponse(list)) {
+            return found;
+        }
+        // The list has just changed, and its drain may have missed this response. So the response gets the new list.
+        return ofService(service, type, from);
     }
 
     private RecordSet ofService(DnsNode.Service service, int type, InetAddress from) {

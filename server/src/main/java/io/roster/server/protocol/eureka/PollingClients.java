@@ -22,6 +22,7 @@ record PollingClients(Registry registry, String namespace) {
         }
         return new PollingDelay(
                 leftMs,
+                "Eureka clients",
                 "Eureka clients poll, so they cannot confirm the change. With their default intervals, they may use"
                         + " the old list for another " + (leftMs + 999) / 1_000 + " s");
     }

@@ -53,6 +53,7 @@ final class DnsFixture {
     private DnsServer server(int answersPerSecond, boolean hasMetadata, int maxUdpBytes) {
         return new DnsServer(
                 node.registry(),
+                node.node().propagation(),
                 access,
                 new DnsSettings(
                         "roster",

@@ -44,8 +44,10 @@ class DnsFuzzTest {
     /** Those of names of services. */
     private static final String CHARACTERS = "aB3-_.:/@ é世";
 
+    private final TestNode node = TestNode.withOneLoop();
     private final DnsServer server = new DnsServer(
-            TestNode.withOneLoop().registry(),
+            node.registry(),
+            node.node().propagation(),
             AccessControl.off(),
             new DnsSettings(
                     "roster",

@@ -3,6 +3,7 @@
 package io.roster.server.scenario.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.GetPropagationRequest;
 import io.roster.proto.v1.WaitForPropagationRequest;
@@ -17,6 +18,7 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,14 +49,23 @@ class PollingDrainTest extends Sites {
 
         String printed = drain(
                 0,
-                instances + " --timeout 90s --json",
+                instances + " --json",
                 () -> site.register("orders", Site.instance(2).setIp("127.0.0.8")));
 
         assertThat(printed.replaceAll(".* stays in traffic in orders \\(namespace elsewhere.*\\R", ""))
                 .hasLineCount(2)
-                .containsPattern("Waiting another [123] s")
+                .containsPattern("Waiting another [123] s for Eureka clients")
                 .contains("\"complete\":true")
                 .doesNotContain("Eureka clients poll");
+    }
+
+    @Test
+    void withoutATimeoutTheCommandWaitsLongerThanForSubscribers() {
+        Runnable stop = () -> {
+            throw new CancellationException("the test does not wait for a minute");
+        };
+
+        assertThatThrownBy(() -> drain(0, ONE, stop)).isInstanceOf(CancellationException.class);
     }
 
     @Test
@@ -87,8 +98,8 @@ class PollingDrainTest extends Sites {
     }
 
     private void drainAMinuteAgo(String instances) {
-        assertThat(drain(1, instances, () -> {}))
-                .contains("Eureka clients poll", "--timeout 90s")
+        assertThat(drain(1, instances + " --timeout 15s", () -> {}))
+                .contains("Eureka clients poll", "without --timeout")
                 .doesNotContain("Waiting");
         long leftMs = site.operator()
                 .getPropagation(GetPropagationRequest.newBuilder()

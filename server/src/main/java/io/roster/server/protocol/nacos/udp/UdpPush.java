@@ -2,35 +2,36 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.udp;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
 import io.roster.server.core.state.AddressClients;
+import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
-import io.roster.server.protocol.nacos.model.JsonReader;
 import io.roster.server.protocol.nacos.model.Switches;
 import io.roster.server.push.AwaitedPolls;
+import io.roster.server.push.CachedLists;
 import io.roster.server.push.Fanout;
 import io.roster.server.push.Fanouts;
 import io.roster.server.push.Outbox;
 import io.roster.server.push.PolledServices;
 import io.roster.server.push.Propagation;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -52,15 +53,10 @@ public final class UdpPush implements AutoCloseable {
     /** Clients poll again when the cache time has passed. The next request must arrive within this time after that. */
     private static final long GRACE_MS = 5_000;
 
-    /** A client that runs acknowledges a datagram within this time, which includes the tick that reads the response. */
+    /** A client that runs acknowledges a datagram within this time. */
     private static final long PROMPT_ACK_MS = 1_500;
 
     private static final long TICK_MS = 500;
-
-    /** Acknowledgements read in one tick. Further ones stay in the socket buffer; at worst a datagram is repeated. */
-    private static final int ACKS_PER_TICK = 1_000;
-
-    private static final int MAX_ACK_BYTES = 512;
 
     /** The memory of a subscription, by estimate. */
     private static final long SUBSCRIPTION_BYTES = 1_500;
@@ -72,6 +68,8 @@ public final class UdpPush implements AutoCloseable {
     private final PolledServices polled;
     private final AwaitedPolls awaited;
     private final Propagation propagation;
+    private final CachedLists unsubscribed;
+    private final LongAdder rejected;
     private final EventLoop loop;
     private final InetSocketAddress source;
     private final int maxSubscriptions;
@@ -83,8 +81,8 @@ public final class UdpPush implements AutoCloseable {
     private final AtomicLong serial = new AtomicLong(System.currentTimeMillis());
 
     private final Map<Target, UdpSubscription> subscriptions = new HashMap<>();
-    private final ByteBuffer incoming = ByteBuffer.allocate(MAX_ACK_BYTES);
-    private @Nullable DatagramChannel channel;
+    private final SetMultimap<UdpSocket.Receipt, UdpSubscription> expected = HashMultimap.create();
+    private @Nullable UdpSocket socket;
 
     /** Runs while there are subscriptions. */
     private EventLoop.@Nullable Timer ticks;
@@ -111,11 +109,11 @@ public final class UdpPush implements AutoCloseable {
      * @param memory the limits for their memory, with the same effect
      */
     public UdpPush(
+            Registry registry,
             Fanouts fanouts,
             PolledServices polled,
             AwaitedPolls awaited,
             Propagation propagation,
-            Limits limits,
             Switches switches,
             InetSocketAddress source,
             int maxSubscriptions,
@@ -126,10 +124,13 @@ public final class UdpPush implements AutoCloseable {
         this.awaited = awaited;
         this.propagation = propagation;
         this.loop = fanout.loop();
-        this.limits = limits;
+        this.unsubscribed = new CachedLists(registry, "Nacos 1.x clients without a subscription");
+        this.rejected = fanouts.rejectedPolls();
+        this.limits = registry.limits();
         this.switches = switches;
         this.source = source;
         this.maxSubscriptions = maxSubscriptions;
+        propagation.addCaches(unsubscribed::expiryOf);
     }
 
     /**
@@ -139,38 +140,63 @@ public final class UdpPush implements AutoCloseable {
      * {@code HostReactor}, Nacos 1.4). So one that may have lost its subscription meanwhile also gets this list as a push.
      *
      * @param info the description of the client for operators
+     * @param list the whole list of the service, read before the response was made
      */
-    public void subscribe(Target target, ClientManager clients, ClientInfo info, Poll poll) {
+    public void subscribe(Target target, ClientManager clients, ClientInfo info, Poll poll, ServiceSnapshot list) {
         Client client = AddressClients.of(
                 clients, target.service(), target.address().getHostAddress(), target.port(), info, loop.nowMs());
-        // An overloaded loop drops the subscription; the client subscribes again with its next poll.
-        boolean unused = loop.offer(() -> subscribe(target, client, info.principal(), poll));
+        boolean isQueued = loop.offer(() -> {
+            if (!subscribe(target, client, info.principal(), poll)) {
+                onUnsubscribedPoll(list);
+            }
+        });
+        if (!isQueued) {
+            // The loop is overloaded. The client subscribes again with its next poll.
+            rejected.increment();
+            onUnsubscribedPoll(list);
+        }
     }
 
-    private void subscribe(Target target, Client client, String principal, Poll poll) {
+    /** The client gets no push, so drains wait for its next poll. */
+    private void onUnsubscribedPoll(ServiceSnapshot list) {
+        unsubscribed.onResponse(list, switches.cacheMs());
+    }
+
+    /** Returns whether the client has a subscription now. */
+    private boolean subscribe(Target target, Client client, String principal, Poll poll) {
         // The permission may have ended since the request was authorized.
         if (!poll.readable().test(target.service())) {
-            return;
+            return false;
         }
         polled.onPoll(target.service(), switches.cacheMs());
         UdpSubscription present = subscriptions.get(target);
         if (present != null) {
             present.renew(loop.nowMs(), poll);
-            return;
+            return true;
         }
-        if (subscriptions.size() >= maxSubscriptions) {
-            log.debug("{} is not subscribed: max-udp-subscribers {} reached", target, maxSubscriptions);
-            return;
-        }
-        Budget.Reservation reserved = memory.reservation(principal);
         try {
-            reserved.add(SUBSCRIPTION_BYTES
-                    + 2 * Budget.bytes(target.clusters())
-                    + (target.clusters().isEmpty() ? 0 : DATAGRAM_BYTES));
+            start(target, client, poll, reserve(target, principal));
+            return true;
         } catch (RegistryException full) {
             log.debug("{} is not subscribed: {}", target, full.getMessage());
-            return;
+            rejected.increment();
+            return false;
         }
+    }
+
+    /** Reserves the memory of a subscription, and throws RESOURCE_EXHAUSTED if a limit does not allow another one. */
+    private Budget.Reservation reserve(Target target, String principal) {
+        if (subscriptions.size() >= maxSubscriptions) {
+            throw RegistryException.exhausted("UDP subscriptions", maxSubscriptions, "raise max-udp-subscribers");
+        }
+        Budget.Reservation reserved = memory.reservation(principal);
+        reserved.add(SUBSCRIPTION_BYTES
+                + 2 * Budget.bytes(target.clusters())
+                + (target.clusters().isEmpty() ? 0 : DATAGRAM_BYTES));
+        return reserved;
+    }
+
+    private void start(Target target, Client client, Poll poll, Budget.Reservation reserved) {
         InetSocketAddress address = new InetSocketAddress(target.address(), target.port());
         UdpSubscription subscription = new UdpSubscription(this, address, loop.nowMs(), poll, reserved);
         UdpEncoder encoder = new UdpEncoder(
@@ -209,25 +235,34 @@ public final class UdpPush implements AutoCloseable {
     /** Sends a datagram. If the socket buffer is full, the datagram is lost and repeated later. */
     void send(InetSocketAddress address, byte[] bytes) {
         try {
-            open().send(ByteBuffer.wrap(bytes), address);
+            open().send(address, bytes);
         } catch (IOException failure) {
             log.debug("datagram to {} not sent: {}", address, failure.toString());
         }
     }
 
-    private DatagramChannel open() throws IOException {
-        DatagramChannel present = channel;
+    private UdpSocket open() throws IOException {
+        UdpSocket present = socket;
         if (present == null) {
-            present = DatagramChannel.open();
-            present.bind(source);
-            present.configureBlocking(false);
-            channel = present;
+            present = UdpSocket.open(source, loop, this::onReceipt);
+            socket = present;
         }
         return present;
     }
 
+    /** The acknowledgements that subscriptions wait for. Several subscriptions of a client may share a datagram. */
+    SetMultimap<UdpSocket.Receipt, UdpSubscription> expected() {
+        return expected;
+    }
+
+    private void onReceipt(UdpSocket.Receipt receipt) {
+        expected.removeAll(receipt).forEach(UdpSubscription::acknowledged);
+    }
+
     private void tick() {
-        readAcks();
+        if (socket != null) {
+            socket.catchUp();
+        }
         long nowMs = loop.nowMs();
         endIf((target, subscription) -> isGone(subscription, nowMs));
         subscriptions.values().forEach(subscription -> subscription.repeatIfLost(nowMs));
@@ -258,59 +293,14 @@ public final class UdpPush implements AutoCloseable {
         }
     }
 
-    private void readAcks() {
-        DatagramChannel present = channel;
-        if (present == null) {
-            return;
-        }
-        try {
-            for (int i = 0; i < ACKS_PER_TICK; i++) {
-                incoming.clear();
-                SocketAddress sender = present.receive(incoming);
-                if (sender == null) {
-                    return;
-                }
-                byte[] bytes = new byte[incoming.flip().remaining()];
-                incoming.get(bytes);
-                onAck(sender, bytes);
-            }
-        } catch (IOException failure) {
-            log.debug("acknowledgements not received: {}", failure.toString());
-        }
-    }
-
-    private void onAck(SocketAddress sender, byte[] bytes) {
-        long[] id = new long[1];
-        try {
-            JsonReader.read(bytes, (name, json) -> {
-                if (name.equals("lastRefTime")) {
-                    id[0] = json.wholeNumber(0);
-                } else {
-                    json.skip();
-                }
-            });
-        } catch (IOException unreadable) {
-            log.debug("{} has sent an unreadable acknowledgement", sender);
-            return;
-        }
-        subscriptions.values().stream()
-                .filter(subscription -> subscription.isAckOf(sender, id[0]))
-                .findAny()
-                .ifPresent(UdpSubscription::acknowledged);
-    }
-
     @Override
     public void close() {
         loop.execute(() -> {
             if (ticks != null) {
                 ticks.cancel();
             }
-            try {
-                if (channel != null) {
-                    channel.close();
-                }
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
+            if (socket != null) {
+                socket.close();
             }
         });
     }

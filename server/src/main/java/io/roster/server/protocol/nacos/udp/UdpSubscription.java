@@ -9,7 +9,6 @@ import io.roster.server.core.model.View;
 import io.roster.server.push.OutboundStream;
 import io.roster.server.push.Outbox;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +83,7 @@ final class UdpSubscription implements OutboundStream {
     }
 
     void end() {
+        expect(null);
         memory.end();
         if (outbox != null) {
             outbox.close(CloseReason.GRACEFUL);
@@ -105,10 +105,10 @@ final class UdpSubscription implements OutboundStream {
         sentRevision = datagram.revision();
         if (!push.isEnabled() || datagram.isTooLarge()) {
             // The client gets the list when it polls again.
-            pending = null;
+            expect(null);
             return;
         }
-        pending = datagram;
+        expect(datagram);
         isRepeated = false;
         transmit(datagram);
     }
@@ -124,15 +124,21 @@ final class UdpSubscription implements OutboundStream {
         push.send(address, datagram.bytes());
     }
 
-    /** Whether this is the acknowledgement of the pending datagram. */
-    boolean isAckOf(SocketAddress source, long id) {
-        return pending != null && pending.id() == id && address.equals(source);
+    /** Replaces the datagram whose acknowledgement is expected. */
+    private void expect(@Nullable UdpDatagram datagram) {
+        if (pending != null) {
+            push.expected().remove(new UdpSocket.Receipt(address, pending.id()), this);
+        }
+        pending = datagram;
+        if (datagram != null) {
+            push.expected().put(new UdpSocket.Receipt(address, datagram.id()), this);
+        }
     }
 
     void acknowledged() {
         hasGotPushSincePoll = true;
+        expect(null);
         onReceived();
-        pending = null;
     }
 
     private void onReceived() {
@@ -148,7 +154,7 @@ final class UdpSubscription implements OutboundStream {
             return;
         }
         if (isRepeated) {
-            pending = null;
+            expect(null);
         } else {
             isRepeated = true;
             transmit(lost);

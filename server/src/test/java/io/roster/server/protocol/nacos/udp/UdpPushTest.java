@@ -58,11 +58,11 @@ class UdpPushTest {
     private final Switches switches = new Switches(node.node().healthChecks(), 5_000);
     private final Budget memory = new Budget("bytes", 100_000, 1, "subscribe less");
     private final UdpPush push = new UdpPush(
+            registry,
             node.fanouts(),
             node.node().polled(),
             node.node().awaitedPolls(),
             node.node().propagation(),
-            Limits.DEFAULT,
             switches,
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             2,
@@ -100,7 +100,8 @@ class UdpPushTest {
                 target,
                 node.clients(),
                 info("r"),
-                new UdpPush.Poll(have, registry.snapshot(service).all().total() == 0, readable));
+                new UdpPush.Poll(have, registry.snapshot(service).all().total() == 0, readable),
+                registry.snapshot(service));
         loop.runUntilIdle();
     }
 
@@ -373,6 +374,34 @@ class UdpPushTest {
         publish(1);
 
         assertNothingReceived();
+    }
+
+    @Test
+    void aPollWithoutASubscriptionIsCountedAndItsListIsCachedUntilTheNextOne() {
+        memory.reserve("", 99_000);
+        publish(2);
+        subscribe();
+        loops.advance(2_500);
+        publish(1);
+        subscribe();
+
+        assertThat(cachedForMs()).isEqualTo(switches.cacheMs() - 2_500);
+        assertThat(node.fanouts().rejectedPolls().sum()).isEqualTo(2);
+        assertThat(isConfirmed()).as("a deregistration does not wait for it").isTrue();
+    }
+
+    @Test
+    void aPollWithASubscriptionIsNotWaitedOut() {
+        publish(2);
+        subscribe();
+        publish(1);
+
+        assertThat(cachedForMs()).isZero();
+        assertThat(node.fanouts().rejectedPolls().sum()).isZero();
+    }
+
+    private long cachedForMs() {
+        return propagation.cacheExpiry(SERVICE).delayAt(loop.nowMs()).leftMs();
     }
 
     @Test

@@ -93,6 +93,7 @@ final class ListCalls {
         ClientInfo subscriber =
                 udpPort > 0 ? InstanceCalls.clientInfo(exchange, exchange.host() + ':' + udpPort) : null;
         Caller caller = exchange.caller();
+        ServiceSnapshot whole = registry.snapshot(service);
         ServiceSnapshot snapshot = answer(exchange, service, clusters, view, false);
         if (subscriber != null) {
             boolean isEmpty = snapshot.select(view, ListConsumer.Dialect.NACOS)
@@ -102,7 +103,8 @@ final class ListCalls {
                     new UdpPush.Target(exchange.peer().getAddress(), udpPort, service, clusters, view),
                     clients,
                     subscriber.reporting(parameters.text("clientIP", ""), ""),
-                    new UdpPush.Poll(snapshot.revision(), isEmpty, access.readable(caller)));
+                    new UdpPush.Poll(snapshot.revision(), isEmpty, access.readable(caller)),
+                    whole);
         }
     }
 
