@@ -15,6 +15,8 @@ export const chinese = {
   'A copy removes the sealed values of the target.': '复制会移除目标中的密封值。',
   'A deregistration completes when all subscribers have the new list, or after {0}.':
     '所有订阅者都收到新列表后，注销才算完成；最多等待 {0}。',
+  'A selected instance is not drained, because the drain was ended or the instance has just registered.':
+    '有选中的实例未摘除流量：摘除已被结束，或该实例刚刚注册。',
   'An export file holds only one namespace.': '一个导出文件只能包含一个命名空间。',
   'A migration is running. Before you stop an instance, make sure that it is disabled in the source too.':
     '迁移正在进行。停止实例前，请确认它在源注册中心也已被禁用。',
@@ -45,7 +47,9 @@ export const chinese = {
   'Details': '详情',
   'Disabled': '已禁用',
   'Disconnected': '已断开连接',
+  'DNS resolvers': 'DNS 解析器',
   'Drained': '已摘除流量',
+  'Eureka clients': 'Eureka 客户端',
   'Healthy afterwards': '操作后健康实例',
   'Alive': '存活',
   'All listeners get this content at once.': '所有监听者将立即收到此内容。',
@@ -66,10 +70,12 @@ export const chinese = {
   'Application': '应用',
   'Application {0}': '应用 {0}',
   'In slow start': '预热中',
+  'Nacos 1.x clients without a subscription': '没有订阅的 Nacos 1.x 客户端',
   'No subscriber and no query for {0}. Usage before the last server start is not known.':
     '{0} 内没有订阅者，也没有查询。服务器上次启动之前的使用情况未知。',
   'Not registered': '未注册',
   'State of {0}': '{0} 的状态',
+  'The drain is in effect. Waiting another {0} s for {1}.': '已摘除流量。还需等待 {0} 秒，等待对象：{1}。',
   'The instances of clients that have not yet reconnected to another server are removed until they do. Do this only if those clients are down too.':
     '尚未重连到其他服务器的客户端，其实例会被移除，直到重连为止。仅当这些客户端也已停止时才执行此操作。',
   'Applications that use it are rejected at once.': '使用它的应用将立即被拒绝。',

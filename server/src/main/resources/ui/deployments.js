@@ -4,6 +4,7 @@
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
 import { html, useRef, useState } from './preact.js';
 import { call, incomplete, lostWarning, useCall } from './api.js';
+import { awaitPolls, pollingWait } from './drain-polls.js';
 import { drainedText, trafficWarning } from './drain-result.js';
 import { useDrainTargets } from './drain-targets.js';
 import { Action, address, Failure, Form, mayEverywhere, Scope, ServiceLink, Table } from './parts.js';
@@ -52,7 +53,7 @@ export function Effect({ effect }) {
 async function drainAsConfirmed(request, effect) {
   const services = effect.services?.map((each) => ({ ...each, callers: undefined, callersProblem: undefined }));
   try {
-    return await call('Drains/Drain', { ...request, confirmed: { instances: effect.instances, services } });
+    return await call('Drains/Drain', { ...request, callerAwaitsPolls: true, confirmed: { instances: effect.instances, services } });
   } catch (error) {
     if (error.code === 'aborted') return null;
     throw error;
@@ -63,7 +64,7 @@ const namesOf = (effects) => effects.map(({ service }) => `${service.name} (${se
 
 /** The effect of a drain, and the button that starts exactly this drain. */
 function Preview({ request, name, effect: first, onDrained }) {
-  const [{ effect, result }, setState] = useState({ effect: first });
+  const [{ effect, result, progress }, setState] = useState({ effect: first });
   const services = effect.services ?? [];
   const emptied = services.filter((each) => each.loss === 'LOSS_ALL');
   const harmed = services.filter((each) => each.needsForce && each.loss !== 'LOSS_ALL');
@@ -82,11 +83,24 @@ function Preview({ request, name, effect: first, onDrained }) {
     }
     setState({ effect, result: drained });
     onDrained();
+    const wait = pollingWait(drained, request.selector);
+    if (wait) await finish(drained, wait);
   };
+  const finish = async (drained, wait) => {
+    const confirmed = { ...drained, services: drained.services.map((each) => ({ ...each, problem: undefined })) };
+    try {
+      await awaitPolls(wait, (text) => setState({ effect, result: confirmed, progress: text }));
+      setState({ effect, result: { ...confirmed, complete: true } });
+    } catch (error) {
+      setState({ effect, result: confirmed });
+      throw error;
+    }
+  };
+  const status = result ? t('Drained, but not all subscribers have the new list yet.') : effect === first && t('This is a dry run. Nothing has changed yet.');
   return html`<${Effect} effect=${result ?? effect} />${result?.complete
     ? html`<${Success}>${drainedText(Boolean(result.stillInTraffic))}<//>`
     : html`<p><${Action} main run=${drain} question=${!result && question}>${result ? t('Wait again') : t('Drain')}<//>
-      ${' '}<span role="status">${result ? t('Drained, but not all subscribers have the new list yet.') : effect === first && t('This is a dry run. Nothing has changed yet.')}</span></p>`}`;
+      ${' '}<span role="status">${progress ?? status}</span></p>`}`;
 }
 
 /** A drain is always rehearsed first. */

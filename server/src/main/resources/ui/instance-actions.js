@@ -5,6 +5,7 @@
 import { html } from './preact.js';
 import { call, lostWarning } from './api.js';
 import { change, enable, overrideText, removeOverride } from './claims.js';
+import { pollingWait } from './drain-polls.js';
 import { drainedText, trafficWarning } from './drain-result.js';
 import { t } from './text.js';
 
@@ -12,7 +13,7 @@ import { t } from './text.js';
  * @typedef {import('./claims.js').Row} Row
  * @typedef {import('./claims.js').Service} Service
  * @typedef {import('./claims.js').Fields} Fields
- * @typedef {{ isDone: boolean, notes: string[], staysInTraffic: boolean }} Result
+ * @typedef {{ isDone: boolean, notes: string[], staysInTraffic: boolean, wait?: import('./drain-polls.js').PollingWait }} Result
  * @typedef {object} InstanceAction
  * @property {string} title
  * @property {string} effect
@@ -27,19 +28,20 @@ import { t } from './text.js';
 
 /** @type {InstanceAction['run']} */
 async function drain(service, row, { hold, reason }, minHealthy) {
-  const request = { service, instance: row.instanceKey, minHealthy, hold: Boolean(hold), reason: reason.trim() };
+  const request = { service, instance: row.instanceKey, minHealthy, hold: Boolean(hold), reason: reason.trim(), callerAwaitsPolls: true };
   const { propagation, ignoringEmptyList, migrating, expiryMs, stillInTraffic } = await call('Operator/Drain', request);
+  const wait = pollingWait(propagation, { instance: { service, key: row.instanceKey } });
   const notes = [
     ...stillInTraffic?.map(trafficWarning) ?? [],
-    !propagation.complete && t('Not complete yet. Subscribers without the new list: {0}.', propagation.behind ?? 0),
-    propagation.problem,
+    !propagation.complete && !wait && t('Not complete yet. Subscribers without the new list: {0}.', propagation.behind ?? 0),
+    !wait && propagation.problem,
     lostWarning(propagation),
     ignoringEmptyList && t('may ignore the empty list and keep calling: {0}', ignoringEmptyList.join(', ')),
     expiryMs && t('The drain expires when the instance has been gone for {0} s.', expiryMs / 1000),
     migrating
       && t('A migration is running. Before you stop an instance, make sure that it is disabled in the source too.'),
   ];
-  return { isDone: Boolean(propagation.complete), notes: notes.filter(Boolean), staysInTraffic: Boolean(stillInTraffic) };
+  return { isDone: Boolean(propagation.complete), notes: notes.filter(Boolean), staysInTraffic: Boolean(stillInTraffic), wait };
 }
 
 /** @type {InstanceAction[]} */

@@ -5,6 +5,7 @@
 import { html, useRef, useState } from './preact.js';
 import { overrideText, readRows } from './claims.js';
 import { AffectedConsumers } from './consumers.js';
+import { awaitPolls } from './drain-polls.js';
 import { targetsOf } from './instance-actions.js';
 import { address, Dialog, Failure, Form, reveal } from './parts.js';
 import { Success } from './success.js';
@@ -40,6 +41,7 @@ const Target = ({ row, result = {} }) => html`<li>
 export function InstanceDialog({ service, action, selected, rows, onClose }) {
   const [results, setResults] = useState({});
   const [failure, setFailure] = useState(null);
+  const [progress, setProgress] = useState('');
   // A dialog that is closed during its calls is only hidden. It returns if it has results to show.
   const [phase, setPhase] = useState('asking');
   const sent = useRef('{}');
@@ -80,6 +82,13 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
         setResults({ ...next });
       }
     }));
+    // All instances are out of traffic first, so their waits overlap.
+    for (const [key, { wait, ...result }] of Object.entries(next)) {
+      if (!wait) continue;
+      next[key] = await awaitPolls(wait, setProgress).then(() => ({ ...result, isDone: true }), (error) => ({ ...result, error }));
+      setProgress('');
+      setResults({ ...next });
+    }
     return Object.values(next);
   };
 
@@ -108,6 +117,7 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
       ${targets.map((row) => html`<${Target} row=${row} result=${results[row.key]} />`)}</ul>
     ${skipped.length > 0 && html`<p class="soft">${t('Does not apply to: {0}', skipped.join(', '))}</p>`}
     <${Failure} error=${failure} />
+    ${progress && html`<p role="status">${progress}</p>`}
     ${stopsTraffic && (shown.leavesNone
       ? html`<p class="bad">${t('This leaves no healthy instance.')}</p>`
       : html`<p>${t('Healthy instances afterwards: {0}', count(shown.left))}</p>`)}

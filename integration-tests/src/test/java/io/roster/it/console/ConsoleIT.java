@@ -102,6 +102,14 @@ class ConsoleIT {
     }
 
     @Test
+    void aDrainWaitsForCachedListsAndSaysSo() throws Exception {
+        String dnsPort = Integer.toString(TestServer.freePorts());
+        try (TestServer server = TestServer.start("--startup-grace", "0", "--dns-port", dnsPort, "--dns-ttl", "1h")) {
+            run("polls", server.port(), Map.of("DNS_PORT", dnsPort), line -> {});
+        }
+    }
+
+    @Test
     void dialogsNameTheOwnerOfAConfiguration() throws Exception {
         aPersonUsesTheConsole("owner");
     }
