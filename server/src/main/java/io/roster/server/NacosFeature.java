@@ -69,6 +69,7 @@ public final class NacosFeature {
         ConfigHandlers configHandlers = new ConfigHandlers(
                 decoder,
                 configs.store,
+                members.readIndex(),
                 configs.permissions,
                 configs.delivery,
                 configs.publisher,

@@ -19,6 +19,11 @@ public interface ReadIndex {
         }
 
         @Override
+        public CompletableFuture<Boolean> beforeRead() {
+            return CompletableFuture.completedFuture(false);
+        }
+
+        @Override
         public long mark() {
             return 0;
         }
@@ -39,6 +44,14 @@ public interface ReadIndex {
      * with UNAVAILABLE if no quorum confirms that within some seconds.
      */
     CompletableFuture<Void> whenCurrent();
+
+    /**
+     * As {@link #whenCurrent}, for a read that must stay available: it never fails, takes at most 200 ms, and does not
+     * wait if this server {@link #mayBeStale may be stale} already.
+     *
+     * @return whether the response must be marked as stale
+     */
+    CompletableFuture<Boolean> beforeRead();
 
     /** Names the present moment. */
     long mark();

@@ -5,6 +5,7 @@ package io.roster.server.admin.api;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.FinishMoveRequest;
 import io.roster.proto.v1.PublishConfigRequest;
 import java.util.Set;
@@ -12,7 +13,7 @@ import java.util.Set;
 /**
  * Which unary calls of the native protocol need current data. A change
  * needs it unless it is listed here, because it may find that there is nothing to do. A read needs it only if it is a
- * comparison or asks for it. Stateless; thread: any.
+ * comparison or asks for it. Other reads of configurations prefer it. Stateless; thread: any.
  */
 final class CallConsistency {
 
@@ -57,6 +58,11 @@ final class CallConsistency {
             return false;
         }
         return !method.isSafe() || COMPARISONS.contains(method.getFullMethodName()) || isLinearizable(request);
+    }
+
+    /** Whether a call waits briefly until this server is current, and is marked as stale if that takes longer. */
+    static boolean prefersCurrentData(MethodDescriptor<?, ?> method) {
+        return method.isSafe() && ConfigGrpc.SERVICE_NAME.equals(method.getServiceName());
     }
 
     private static boolean isLinearizable(Object request) {

@@ -14,16 +14,16 @@ import io.roster.server.transport.StaleReads;
  * A unary call that can say that its result may be stale. The trailers say it also of errors such as NOT_FOUND, and
  * the field {@code may_be_stale} says it in the responses that have one. Thread: as the call.
  */
-final class StaleMarker<Q, R> extends SimpleForwardingServerCall<Q, R> {
+public final class StaleMarker<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private volatile boolean isMarked;
     private volatile boolean isConfirmed;
 
-    StaleMarker(ServerCall<Q, R> call) {
+    public StaleMarker(ServerCall<Q, R> call) {
         super(call);
     }
 
-    void markIf(boolean mayBeStale) {
+    public void markIf(boolean mayBeStale) {
         isMarked = mayBeStale;
     }
 

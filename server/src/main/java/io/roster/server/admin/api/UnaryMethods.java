@@ -89,6 +89,11 @@ public final class UnaryMethods {
                                         .whenCurrent()
                                         .thenRun(marked::confirm)
                                         .thenCompose(current -> body.apply(request, caller));
+                            } else if (CallConsistency.prefersCurrentData(method)) {
+                                result = readIndex
+                                        .beforeRead()
+                                        .thenAccept(marked::markIf)
+                                        .thenCompose(waited -> body.apply(request, caller));
                             } else {
                                 marked.markIf(method.isSafe() && readIndex.mayBeStale());
                                 result = body.apply(request, caller);

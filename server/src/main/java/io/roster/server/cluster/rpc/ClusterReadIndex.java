@@ -34,6 +34,9 @@ final class ClusterReadIndex implements ReadIndex {
     /** Long enough for an election, as for writes. */
     private static final long TIMEOUT_MS = 5_000;
 
+    /** Reads are promised a delay of at most 200 ms, and a timer is never early. */
+    private static final long READ_TIMEOUT_MS = 180;
+
     /** A busy machine needs long to open the Raft log. */
     private static final long OPENING_TIMEOUT_MS = 30_000;
 
@@ -91,6 +94,20 @@ final class ClusterReadIndex implements ReadIndex {
             loop.execute(this::hurry);
         }
         return callers.confirmed().copy();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> beforeRead() {
+        if (mayBeStale()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> isStale = new CompletableFuture<>();
+        EventLoop.Timer timeout = loop.after(READ_TIMEOUT_MS, () -> isStale.complete(true));
+        var unused = whenCurrent().whenComplete((confirmed, failure) -> {
+            timeout.cancel();
+            isStale.complete(failure != null);
+        });
+        return isStale;
     }
 
     @Override

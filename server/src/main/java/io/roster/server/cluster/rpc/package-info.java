@@ -13,6 +13,9 @@
  * that wait, and one runs each second. Operators' calls wait for it unless {@code CallConsistency} says otherwise;
  * Nacos's routes opt in with {@code RouteGroup.withCurrentData}. A plain publication does not wait, because the log
  * decides all about it.
+ *
+ * <p>Reads of configurations wait for a round too, but only briefly, and are marked as stale without one. A write that
+ * waits for the members cannot replace this: it must skip a slow member, which does not know that it was skipped.
  */
 @NullMarked
 package io.roster.server.cluster.rpc;

@@ -109,6 +109,64 @@ class ClusterReadIndexTest {
         assertThat(readIndex.mayBeStale()).isFalse();
     }
 
+    @Test
+    void readsShareTheFirstRoundThatBeginsAfterThem() {
+        confirm();
+        CompletableFuture<Boolean> early = readIndex.beforeRead();
+        loops.settle();
+        List<CompletableFuture<Boolean>> late = List.of(readIndex.beforeRead(), readIndex.beforeRead());
+
+        confirm();
+        assertThat(early).isCompletedWithValue(false);
+        assertThat(late).noneMatch(CompletableFuture::isDone);
+
+        confirm();
+        assertThat(late).allSatisfy(isStale -> assertThat(isStale).isCompletedWithValue(false));
+        assertThat(rounds).hasSize(3);
+    }
+
+    @Test
+    void aSlowMemberDelaysAReadByLessThan200MsAndThenItIsMarked() {
+        confirm();
+        CompletableFuture<Boolean> isStale = readIndex.beforeRead();
+        loops.advance(150);
+        assertThat(isStale).isNotDone();
+
+        loops.advance(49);
+
+        assertThat(isStale).isCompletedWithValue(true);
+    }
+
+    @Test
+    void anElectionMarksAReadAndDoesNotFailIt() {
+        confirm();
+        CompletableFuture<Boolean> isStale = readIndex.beforeRead();
+        loops.settle();
+
+        failFor(200);
+
+        assertThat(isStale).isCompletedWithValue(true);
+    }
+
+    @Test
+    void aMemberThatKnowsThatItIsStaleDoesNotDelayARead() {
+        confirm();
+        loops.advance(1_000);
+        failFor(2_000);
+
+        assertThat(readIndex.beforeRead()).isCompletedWithValue(true);
+    }
+
+    @Test
+    void aStoppingMemberMarksAReadAndDoesNotFailIt() {
+        confirm();
+        CompletableFuture<Boolean> isStale = readIndex.beforeRead();
+
+        readIndex.close();
+
+        assertThat(isStale).isCompletedWithValue(true);
+    }
+
     private CompletableFuture<Void> newRound() {
         rounds.add(new CompletableFuture<>());
         return lastRound();

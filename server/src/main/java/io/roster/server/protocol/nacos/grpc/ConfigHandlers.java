@@ -19,7 +19,9 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.GrayRule;
+import io.roster.server.config.ReadIndex;
 import io.roster.server.config.ResolvedConfig;
+import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.grpc.RequestHandlers.Handler;
@@ -43,6 +45,7 @@ public final class ConfigHandlers {
 
     private final NacosDecoder decoder;
     private final ConfigStore store;
+    private final ReadIndex readIndex;
     private final ConfigPermissions permissions;
     private final ConfigDelivery delivery;
     private final ConfigPublisher publisher;
@@ -52,6 +55,7 @@ public final class ConfigHandlers {
     public ConfigHandlers(
             NacosDecoder decoder,
             ConfigStore store,
+            ReadIndex readIndex,
             ConfigPermissions permissions,
             ConfigDelivery delivery,
             ConfigPublisher publisher,
@@ -59,6 +63,7 @@ public final class ConfigHandlers {
             StartingClients starting) {
         this.decoder = decoder;
         this.store = store;
+        this.readIndex = readIndex;
         this.permissions = permissions;
         this.delivery = delivery;
         this.publisher = publisher;
@@ -89,20 +94,29 @@ public final class ConfigHandlers {
         ConfigKey key = key(body);
         permissions.authorize(request.caller(), Role.READ, key, request.type());
         request.session().configs().requireListened(request.caller(), Stream.of(key));
-        if (!body.tag.isEmpty()) {
-            read(request, key, ConfigNames.resolveTag(store.configs(), key, body.tag, request.caller()));
+        CompletableFuture<Void> caughtUp = readIndex.beforeRead().thenAccept(request.response()::markIfStale);
+        continueOnLoop(request, caughtUp, () -> resolve(request, key));
+    }
+
+    private void resolve(Request request, ConfigKey key) {
+        String tag = request.body().config.tag;
+        if (!tag.isEmpty()) {
+            read(request, key, ConfigNames.resolveTag(store.configs(), key, tag, request.caller()));
             return;
         }
         ConfigListening listening = request.session().configs();
         ConfigClient client = listening.client(request.caller(), request.clientIp());
-        CompletableFuture<?> decided = starting.beforeRead(key, client);
-        var unused = decided.thenRun(() -> listening
-                .loop()
-                .run(() -> request.response().guard(() -> {
-                    ResolvedConfig wanted = store.configs().resolve(key, client);
-                    listening.beforeRead(key, client, wanted);
-                    read(request, key, wanted);
-                })));
+        continueOnLoop(request, starting.beforeRead(key, client), () -> {
+            ResolvedConfig wanted = store.configs().resolve(key, client);
+            listening.beforeRead(key, client, wanted);
+            read(request, key, wanted);
+        });
+    }
+
+    /** Runs a step on the session's loop after a wait that never fails. */
+    private static void continueOnLoop(Request request, CompletableFuture<?> wait, Runnable step) {
+        EventLoop loop = request.session().configs().loop();
+        var unused = wait.thenRun(() -> loop.run(() -> request.response().guard(step)));
     }
 
     private void read(Request request, ConfigKey key, ResolvedConfig wanted) {

@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.grpc;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.grpc.stub.StreamObserver;
+import io.roster.server.admin.api.StaleMarker;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.RegistryException;
@@ -12,6 +13,7 @@ import io.roster.server.security.RejectedClients;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,9 @@ final class NacosResponseWriter {
 
     private ClientMove.Response meaning = ClientMove.Response.ORDINARY;
 
+    /** Null unless the request has a handler. Set before the handler runs. */
+    private @Nullable StaleMarker<?, ?> marker;
+
     /**
      * @param type the type of the response
      */
@@ -68,6 +73,15 @@ final class NacosResponseWriter {
     /** The response confirms something that the client must repeat on its next connection. */
     void means(ClientMove.Response confirmation) {
         meaning = confirmation;
+    }
+
+    void markWith(StaleMarker<?, ?> ofCall) {
+        marker = ofCall;
+    }
+
+    /** Nacos's responses have no field for this, so only the trailer says it. */
+    void markIfStale(boolean mayBeStale) {
+        Objects.requireNonNull(marker).markIf(mayBeStale);
     }
 
     void onAuthenticated(Caller known) {

@@ -3,11 +3,14 @@
 package io.roster.server.protocol.nacos.grpc;
 
 import com.google.common.net.HostAndPort;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.stub.ServerCalls;
 import io.roster.proto.nacos.BiRequestStreamGrpc;
 import io.roster.proto.nacos.RequestGrpc;
+import io.roster.server.admin.api.StaleMarker;
 import io.roster.server.protocol.nacos.model.ClientMover;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.principal.Permission;
@@ -51,11 +54,7 @@ public final class NacosServices {
                 BiRequestStreamGrpc.getRequestBiStreamMethod(),
                 new PayloadMarshaller(PartialMessageBudget.PUBLIC_BYTES));
         ServerServiceDefinition requests = new GrpcServiceBuilder(RequestGrpc.getServiceDescriptor())
-                .add(
-                        request,
-                        (call, headers) -> ServerCalls.<InboundPayload, Object>asyncUnaryCall((payload, response) ->
-                                        dispatcher.dispatch(call.getAttributes(), payload, response))
-                                .startCall(call, headers))
+                .add(request, this::startRequest)
                 .build();
         ServerServiceDefinition streams = new GrpcServiceBuilder(BiRequestStreamGrpc.getServiceDescriptor())
                 .add(stream, (call, headers) -> new SetupStream(parts, shared, fanouts.here(), call).open())
@@ -63,6 +62,14 @@ public final class NacosServices {
         return List.of(
                 new ProtectedService(requests, Permission.PER_REQUEST),
                 new ProtectedService(streams, Permission.PER_REQUEST));
+    }
+
+    private ServerCall.Listener<InboundPayload> startRequest(
+            ServerCall<InboundPayload, Object> call, Metadata headers) {
+        StaleMarker<InboundPayload, Object> marked = new StaleMarker<>(call);
+        return ServerCalls.<InboundPayload, Object>asyncUnaryCall(
+                        (payload, response) -> dispatcher.dispatch(marked, payload, response))
+                .startCall(marked, headers);
     }
 
     /**

@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.grpc;
 
 import io.grpc.Attributes;
 import io.grpc.stub.StreamObserver;
+import io.roster.server.admin.api.StaleMarker;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.RegistryException;
@@ -84,18 +85,14 @@ final class RequestDispatcher {
         this.maxMessageBytes = maxMessageBytes;
     }
 
-    /**
-     * Answers a request.
-     *
-     * @param call the attributes of the call
-     */
-    void dispatch(Attributes call, InboundPayload payload, StreamObserver<Object> response) {
+    /** Answers a request. */
+    void dispatch(StaleMarker<?, ?> call, InboundPayload payload, StreamObserver<Object> response) {
         RegistryException refusal = payload.refusal();
         if (refusal != null) {
             refuse(response, GrpcErrorCode.OVER_THRESHOLD, refusal.text());
             return;
         }
-        NacosConnection connection = NacosConnection.of(call);
+        NacosConnection connection = NacosConnection.of(call.getAttributes());
         String type = payload.type();
         if (CLUSTER_ONLY.contains(type)) {
             refuse(response, GrpcErrorCode.BAD_GATEWAY, " invoke " + type + " from sdk is forbidden");
@@ -112,6 +109,7 @@ final class RequestDispatcher {
         }
         NacosSession session = connection.session();
         NacosResponseWriter writer = new NacosResponseWriter(response, handler.responseType());
+        writer.markWith(call);
         if (!type.equals("HealthCheckRequest")) {
             // A client that checks its connection is not about to close it.
             writer.passThrough(connection.move());
@@ -123,7 +121,7 @@ final class RequestDispatcher {
             if (REGISTRATIONS.contains(type)) {
                 writer.reportTo(access.rejected(), connection.anonymous());
             }
-            session.onLoop(() -> writer.guard(() -> handle(session, handler, payload, writer, call)));
+            session.onLoop(() -> writer.guard(() -> handle(session, handler, payload, writer, call.getAttributes())));
         }
     }
 

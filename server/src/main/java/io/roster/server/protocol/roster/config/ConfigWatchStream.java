@@ -171,15 +171,22 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                     .setUnconfirmed(true)
                     .build());
             awaitCatchUp(parts.returning().mark(), ReturningListeners.FIRST_CHECK_MS);
-        } else if (progress.startRevision() == 0) {
-
-            var unused = CompletableFuture.allOf(selected.names()
-                            .map(key -> parts.starting().beforeRead(key, client))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .thenRun(() -> whileOpen(this::findNews));
         } else {
-            findNews();
+            // The first events are a read. They need no mark, because the watch sends what they have missed.
+            var unused = parts.returning().readIndex().beforeRead().thenRun(() -> whileOpen(this::awaitRollouts));
         }
+    }
+
+    /** A caller that has no content yet may get a place in a rollout. */
+    private void awaitRollouts() {
+        if (progress.startRevision() != 0) {
+            findNews();
+            return;
+        }
+        var unused = CompletableFuture.allOf(selected.names()
+                        .map(key -> parts.starting().beforeRead(key, listener.client()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> whileOpen(this::findNews));
     }
 
     /** A lagging server reaches the caller's revision. One whose data has gone back catches up without reaching it. */

@@ -23,34 +23,41 @@ public final class RouteGroup {
         void answer(Exchange exchange, ServiceName service);
     }
 
+    /** How the calls of a group are run. */
+    enum Kind {
+        PLAIN,
+        SHORT,
+        CONFIG_READ,
+        WITH_CURRENT_DATA
+    }
+
     private final Router router;
     private final String base;
     private final HttpApi api;
     private final RouteGroups groups;
     private final RequestCall before;
-    private final boolean isShort;
-    private final boolean needsCurrentData;
+    private final Kind kind;
 
-    RouteGroup(
-            Router router,
-            String base,
-            HttpApi api,
-            RouteGroups groups,
-            RequestCall before,
-            boolean isShort,
-            boolean needsCurrentData) {
+    RouteGroup(Router router, String base, HttpApi api, RouteGroups groups, RequestCall before, Kind kind) {
         this.router = router;
         this.base = base;
         this.api = api;
         this.groups = groups;
         this.before = before;
-        this.isShort = isShort;
-        this.needsCurrentData = needsCurrentData;
+        this.kind = kind;
     }
 
     /** The same group for calls that need only microseconds; see {@link Router#addShort}. */
     public RouteGroup ofShortCalls() {
-        return new RouteGroup(router, base, api, groups, before, true, false);
+        return new RouteGroup(router, base, api, groups, before, Kind.SHORT);
+    }
+
+    /**
+     * The same group for reads of configurations. They wait briefly until this server is current, and are marked as
+     * stale if that takes longer.
+     */
+    public RouteGroup ofConfigReads() {
+        return new RouteGroup(router, base, api, groups, before, Kind.CONFIG_READ);
     }
 
     /**
@@ -58,7 +65,7 @@ public final class RouteGroup {
      * fail without a quorum.
      */
     public RouteGroup withCurrentData() {
-        return new RouteGroup(router, base, api, groups, before, false, true);
+        return new RouteGroup(router, base, api, groups, before, Kind.WITH_CURRENT_DATA);
     }
 
     public RouteGroup get(String path, Permission permission, RequestCall call) {
@@ -110,7 +117,7 @@ public final class RouteGroup {
     }
 
     private RouteGroup add(String method, String path, Permission permission, RequestCall call) {
-        if (isShort) {
+        if (kind == Kind.SHORT) {
             router.addShort(method, base + path, api, permission, withBefore(call));
         } else {
             router.add(method, base + path, api, permission, withBefore(call));
@@ -122,12 +129,14 @@ public final class RouteGroup {
         return exchange -> {
             groups.count(exchange);
             before.answer(exchange);
-            if (needsCurrentData) {
-                groups.answerWhenCurrent(exchange, call);
-                return;
+            switch (kind) {
+                case PLAIN, SHORT -> {
+                    groups.markIfStale(exchange);
+                    call.answer(exchange);
+                }
+                case CONFIG_READ -> groups.answerConfigRead(exchange, call);
+                case WITH_CURRENT_DATA -> groups.answerWhenCurrent(exchange, call);
             }
-            groups.markIfStale(exchange);
-            call.answer(exchange);
         };
     }
 

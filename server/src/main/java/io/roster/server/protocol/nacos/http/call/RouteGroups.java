@@ -13,6 +13,7 @@ import io.roster.server.transport.http.HttpApi;
 import io.roster.server.transport.http.RequestCall;
 import io.roster.server.transport.http.Router;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Begins groups of routes, and does what their requests have in common. Thread: any. */
 public final class RouteGroups {
@@ -40,7 +41,7 @@ public final class RouteGroups {
      * @param before called before the call of each route; may throw a refusal
      */
     public RouteGroup below(Router router, String base, HttpApi api, RequestCall before) {
-        return new RouteGroup(router, base, api, this, before, false, false);
+        return new RouteGroup(router, base, api, this, before, RouteGroup.Kind.PLAIN);
     }
 
     /** Answers when this server has every acknowledged change, or fails with 503. */
@@ -50,6 +51,22 @@ public final class RouteGroups {
             call.answer(exchange);
         } else {
             exchange.answerWhen(current, confirmed -> call.answer(exchange));
+        }
+    }
+
+    /** See {@link ReadIndex#beforeRead}. */
+    void answerConfigRead(Exchange exchange, RequestCall call) {
+        Consumer<Boolean> answer = isStale -> {
+            if (isStale) {
+                exchange.setHeader(StaleReads.HEADER, "true");
+            }
+            call.answer(exchange);
+        };
+        CompletableFuture<Boolean> caughtUp = readIndex.beforeRead();
+        if (caughtUp.isDone()) {
+            answer.accept(caughtUp.join());
+        } else {
+            exchange.answerWhen(caughtUp, answer);
         }
     }
 
