@@ -93,6 +93,10 @@ record Calls(Member member, long timeoutMs, String message) {
                 .getContent());
     }
 
+    Effect read(PlainRead way, String key) {
+        return way.read(member, key, timeoutMs);
+    }
+
     /** A plain read, which may be stale. A missing configuration has no content and the revision 0. */
     Configuration peek(String key) {
         return get(GetConfigRequest.newBuilder().setKey(config(key)));

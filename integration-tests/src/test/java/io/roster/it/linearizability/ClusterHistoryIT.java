@@ -33,9 +33,10 @@ import org.opentest4j.TestAbortedException;
  * <ul>
  *   <li>writes, linearizable reads, dry runs and the responses "unchanged", "conflict" and "no such drain" are
  *       linearizable, at any server, also a partitioned or removed one
+ *   <li>a read that is not marked as stale shows every publish that was acknowledged before it began
  *   <li>each acknowledged content is in the history of its configuration
  *   <li>no listener gets an older content or a false deletion
- *   <li>after the faults, each member accepts writes, and each listener gets the last content
+ *   <li>after the faults, each member accepts writes and has unmarked reads, and each listener gets the last content
  * </ul>
  *
  * A seed fixes the faults and the calls, but not the order of threads. So a violation may need several runs to return.

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Workload implements AutoCloseable {
 
     private static final int BURST_EVERY_MS = 100;
-    private static final int CALLS_PER_BURST = 7;
+    private static final int CALLS_PER_BURST = 8;
 
     /** The faults end after about 10 s. A cluster that does not recover gets no endless history. */
     private static final int MAX_BURSTS = 300;
@@ -61,6 +61,7 @@ final class Workload implements AutoCloseable {
     private final Random random;
     private final Tasks tasks = Tasks.sideBySide();
     private final AtomicInteger contents = new AtomicInteger();
+    private final AtomicInteger plainReads = new AtomicInteger();
 
     /** A server has at most one call of each kind, so that waiting writes keep no reads away from it. */
     private final Set<String> underWay = ConcurrentHashMap.newKeySet();
@@ -72,6 +73,7 @@ final class Workload implements AutoCloseable {
         COMPARE_AND_SET,
         DELETE,
         GET,
+        PLAIN_GET,
         APPLY_BESIDE_OTHERS,
         APPLY,
         /** Applies what the called server has. That is no change, unless the server is behind. */
@@ -81,6 +83,8 @@ final class Workload implements AutoCloseable {
         UNDRAIN,
         DRAIN_DRY_RUN
     }
+
+    private static final Set<Kind> READS = Set.of(Kind.GET, Kind.PLAIN_GET, Kind.APPLY_DRY_RUN, Kind.DRAIN_DRY_RUN);
 
     /** The common calls come more than once. */
     private static final List<Kind> MIX = List.of(
@@ -92,6 +96,9 @@ final class Workload implements AutoCloseable {
             Kind.GET,
             Kind.GET,
             Kind.GET,
+            Kind.PLAIN_GET,
+            Kind.PLAIN_GET,
+            Kind.PLAIN_GET,
             Kind.APPLY_BESIDE_OTHERS,
             Kind.APPLY,
             Kind.REVERT,
@@ -150,6 +157,7 @@ final class Workload implements AutoCloseable {
                     });
                 }
             }
+            readUnmarked(member);
         }
     }
 
@@ -164,6 +172,20 @@ final class Workload implements AutoCloseable {
     public void close() {
         isOver = true;
         tasks.close();
+    }
+
+    /** A member that marked all its responses would keep the promise about plain reads too. */
+    private void readUnmarked(Member member) {
+        String key = shared.present();
+        for (PlainRead way : PlainRead.values()) {
+            String label = "last " + way + " read at " + member;
+            until("the " + label, () -> {
+                long callUs = operations.nowUs();
+                Effect effect = patient(member).read(way, key);
+                operations.add(key, label, effect, callUs, operations.nowUs());
+                return true;
+            });
+        }
     }
 
     private void writeAtEachMember() {
@@ -205,11 +227,11 @@ final class Workload implements AutoCloseable {
 
     private void call(Kind kind, String label, Calls calls) {
         Keys keys = switch (kind) {
-            case PUBLISH, COMPARE_AND_SET, DELETE, GET, APPLY_BESIDE_OTHERS -> shared;
+            case PUBLISH, COMPARE_AND_SET, DELETE, GET, PLAIN_GET, APPLY_BESIDE_OTHERS -> shared;
             case APPLY, REVERT, APPLY_DRY_RUN -> applied;
             case DRAIN, UNDRAIN, DRAIN_DRY_RUN -> drains;
         };
-        boolean isRead = kind == Kind.GET || kind == Kind.APPLY_DRY_RUN || kind == Kind.DRAIN_DRY_RUN;
+        boolean isRead = READS.contains(kind);
         String key = isRead ? keys.present() : keys.beginWrite();
         if (key == null) {
             return;
@@ -250,6 +272,7 @@ final class Workload implements AutoCloseable {
             }
             case DELETE -> new Attempt(Effect.write(ABSENT), () -> calls.delete(key));
             case GET -> new Attempt(null, () -> calls.readLinearizably(key));
+            case PLAIN_GET -> new Attempt(null, () -> calls.read(nextPlainRead(), key));
             case APPLY, APPLY_BESIDE_OTHERS ->
                 new Attempt(Effect.write(content), () -> calls.apply(key, content, false));
             case REVERT -> {
@@ -262,6 +285,10 @@ final class Workload implements AutoCloseable {
             case UNDRAIN -> new Attempt(Effect.swap(DRAINED, ABSENT), () -> calls.undrain(key));
             case DRAIN_DRY_RUN -> new Attempt(null, () -> calls.dryRunDrain(key));
         };
+    }
+
+    private PlainRead nextPlainRead() {
+        return PlainRead.values()[plainReads.getAndIncrement() % PlainRead.values().length];
     }
 
     private String newContent() {
