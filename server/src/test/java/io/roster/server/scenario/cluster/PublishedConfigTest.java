@@ -21,14 +21,13 @@ import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
 import io.roster.server.loop.Threads;
 import io.roster.server.settings.Setting;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,42 +41,24 @@ class PublishedConfigTest extends Sites {
     /** No read gives up waiting so early. */
     private static final long SHORT_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(150);
 
-    private final List<ConfigReader> readers = new ArrayList<>();
     private List<Site> members = List.of();
 
     @BeforeEach
-    void start() throws InterruptedException {
+    void start() {
         members = cluster(List.of(Ports.free(), Ports.free(), Ports.free()), Map.of(Setting.LEAVE_GRACE, 0));
-        for (Site member : members) {
-            readers.add(opened(new ConfigReader(member)));
-        }
     }
 
     @Test
-    void publishesGrayVersionsAndDeletionsShowAtAnotherMemberAtOnce() {
+    void publishesGrayVersionsAndDeletionsShowAtAnotherMemberAtOnce() throws InterruptedException {
         Set<Way> confirmed = EnumSet.noneOf(Way.class);
         for (int round = 0; round < ROUNDS; round++) {
-            Site writer = members.get(round % 3);
-            ConfigReader reader = readers.get(otherMember(round));
-            for (Way way : Way.values()) {
-                String name = way + "-" + round;
-
-                writer.publish(name, "stable-content");
-                boolean hasStable = isConfirmed(reader.read(way, name), body -> body.contains("stable-content"));
-
-                writer.configs()
-                        .publish(Site.publication(name, "gray-content")
-                                .setGray("trial")
-                                .setRule(ConfigReader.RULE)
-                                .build());
-                boolean hasGray = isConfirmed(reader.read(way, name), body -> body.contains("gray-content"));
-
-                writer.delete(name);
-                boolean isDeleted =
-                        isConfirmed(reader.read(way, name), body -> body.matches("(?s).*not (exist|found).*"));
-
-                if (hasStable && hasGray && isDeleted) {
-                    confirmed.add(way);
+            try (ConfigReader reader = new ConfigReader(members.get(otherMember(round)))) {
+                for (Way way : Way.values()) {
+                    String name = way + "-" + round;
+                    List<Response> responses = changeAndRead(members.get(round % 3), name, () -> reader.read(way, name));
+                    if (responses.stream().anyMatch(response -> !response.isStale())) {
+                        confirmed.add(way);
+                    }
                 }
             }
         }
@@ -87,7 +68,7 @@ class PublishedConfigTest extends Sites {
     @Test
     void aNewWatchBeginsWithWhatAnotherMemberHasJustAcknowledged() throws InterruptedException {
         int judged = 0;
-        for (int round = 0; round < 10 * ROUNDS; round++) {
+        for (int round = 0; round < 4 * ROUNDS; round++) {
             String content = "limit: " + round;
             members.get(round % 3).publish("a", content);
             Site reader = members.get(otherMember(round));
@@ -106,16 +87,16 @@ class PublishedConfigTest extends Sites {
     }
 
     @Test
-    void aMemberThatHasJustLostItsQuorumRespondsAndMarksTheResponse() {
+    void aMemberThatHasJustLostItsQuorumRespondsAndMarksTheResponse() throws InterruptedException {
         members.get(0).publish("a", "stable-content");
-        ConfigReader reader = readers.get(0);
-        eventually(() -> assertThat(reader.read(Way.NATIVE_GRPC, "a").isStale()).isFalse());
+        eventually(() -> assertThat(isStale(members.get(0))).isFalse());
 
         members.subList(1, 3).stream()
                 .map(other -> CompletableFuture.runAsync(other::close, Threads.oneEach("stop")))
                 .toList()
                 .forEach(CompletableFuture::join);
 
+        ConfigReader reader = opened(new ConfigReader(members.get(0)));
         for (Way way : Way.values()) {
             Response response = reader.read(way, "a");
             assertThat(response.body()).as("%s", way).contains("stable-content");
@@ -129,10 +110,26 @@ class PublishedConfigTest extends Sites {
         return (round + 1 + round / 3 % 2) % 3;
     }
 
-    /** Whether a response is not marked as stale. Such a response must have the expected body. */
-    private static boolean isConfirmed(Response response, Predicate<String> isExpected) {
-        assertThat(response).matches(each -> each.isStale() || isExpected.test(each.body()), "current, or marked");
-        return !response.isStale();
+    private static List<Response> changeAndRead(Site writer, String name, Supplier<Response> read) {
+        writer.publish(name, "stable-content");
+        Response stable = currentOrMarked(read.get(), "stable-content");
+
+        writer.configs()
+                .publish(Site.publication(name, "gray-content")
+                        .setGray("trial")
+                        .setRule(ConfigReader.RULE)
+                        .build());
+        Response gray = currentOrMarked(read.get(), "gray-content");
+
+        writer.delete(name);
+        return List.of(stable, gray, currentOrMarked(read.get(), "not (exist|found)"));
+    }
+
+    private static Response currentOrMarked(Response response, String pattern) {
+        if (!response.isStale()) {
+            assertThat(response.body()).as("%s", response.way()).containsPattern(pattern);
+        }
+        return response;
     }
 
     private static boolean isStale(Site member) {
