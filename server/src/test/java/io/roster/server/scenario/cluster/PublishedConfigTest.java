@@ -55,7 +55,8 @@ class PublishedConfigTest extends Sites {
             try (ConfigReader reader = new ConfigReader(members.get(otherMember(round)))) {
                 for (Way way : Way.values()) {
                     String name = way + "-" + round;
-                    List<Response> responses = changeAndRead(members.get(round % 3), name, () -> reader.read(way, name));
+                    List<Response> responses =
+                            changeAndRead(members.get(round % 3), name, () -> reader.read(way, name));
                     if (responses.stream().anyMatch(response -> !response.isStale())) {
                         confirmed.add(way);
                     }
