@@ -299,8 +299,9 @@ public final class ContentStore implements AutoCloseable {
                 }
             }
             if (content == null) {
-                throw new IOException(file + " is damaged or missing, and so is its content in the Raft log. Publish"
-                        + " the same content again, or restore a backup");
+                throw new IOException(
+                        file + " is damaged or missing, and so is its content in the Raft log. In a cluster,"
+                                + " restart this member. Otherwise publish the same content again, or restore a backup");
             }
             return content;
         }

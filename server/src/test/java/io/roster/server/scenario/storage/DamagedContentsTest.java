@@ -140,7 +140,8 @@ class DamagedContentsTest extends Sites {
                         .get(GetConfigRequest.newBuilder()
                                 .setKey(Site.config("app"))
                                 .build()))
-                .hasMessageContainingAll(fileOf(HELLO).toString(), "Publish the same content again");
+                .hasMessageContainingAll(
+                        fileOf(HELLO).toString(), "restart this member", "publish the same content again");
 
         site.publish("app", HELLO);
         assertThat(site.content("app")).isEqualTo(HELLO);

@@ -121,6 +121,7 @@ final class GroupCalls implements LogPeers.Handler {
                                 .setDiskCapacity(machine.diskCapacity().usable())
                                 .setRecentDiskCapacity(machine.diskCapacity().size())
                                 .setCannotLead(!withdrawal.reason().isEmpty())
+                                .setSnapshotFailed(machine.hasSnapshotFailed())
                                 .setAppending(writing.availablePermits() == 0)
                                 .addAllSilent(
                                         call.getStatus().getWithSilent() ? health.silent(any -> true) : List.of()))

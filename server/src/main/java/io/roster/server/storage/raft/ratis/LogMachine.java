@@ -139,9 +139,21 @@ final class LogMachine extends BaseStateMachine {
         return isNeeded;
     }
 
-    /** A failed snapshot, and one that was found damaged. */
-    Stream<Problem> snapshotProblems() {
-        return Stream.concat(Problem.Kind.RAFT_SNAPSHOT.because(snapshotProblem), damage.problems());
+    boolean hasSnapshotFailed() {
+        return !snapshotProblem.isEmpty();
+    }
+
+    /**
+     * A failed snapshot, and one that was found damaged.
+     *
+     * @param isShared whether other members have the log, from which a start can replace damaged data
+     */
+    Stream<Problem> snapshotProblems(boolean isShared) {
+        String remedy = isShared
+                ? "free or repair its disk. If the problem stays, restart this member: it copies damaged data from the"
+                        + " others"
+                : Problem.Kind.RAFT_SNAPSHOT.remedy();
+        return Stream.concat(Problem.Kind.RAFT_SNAPSHOT.because(snapshotProblem, remedy), damage.problems());
     }
 
     /** The size of the last snapshot and of the commands since then. */

@@ -134,7 +134,7 @@ public final class RatisLog implements CommandLog {
         this.copies = new OtherCopies(peers, directory, machine.digests());
         this.disk = new DiskWatch(
                 directory, server.getDivision(GROUP).getRaftLog(), mark, vote, this::checkTerm, this::isUsable);
-        this.withdrawal = new Withdrawal(peers, group, disk, isWithdrawn);
+        this.withdrawal = new Withdrawal(peers, group, disk, machine, isWithdrawn);
         this.replicas = new ReplicaProblems(peers, group, health, copies, info);
         this.writes = new Writes(disk, server, group, peers, copies, applier);
         var unused = machine.failed().thenAccept(writes::fail);
@@ -467,7 +467,7 @@ public final class RatisLog implements CommandLog {
         return Streams.concat(
                 Problem.Kind.DISK.because(disk.problem()),
                 replicas.all(),
-                machine.snapshotProblems(),
+                machine.snapshotProblems(group.present().voters().size() > 1),
                 Problem.Kind.LOG_NOT_APPLIED.because(whyNotApplied()));
     }
 

@@ -9,8 +9,8 @@
  * start alone.
  *
  * <p>An election starts after 1 to 1.8 s without a leader, because shorter timeouts misfire on busy machines. A leader
- * whose process has ended is replaced at once ({@code CrashElection}). One whose disk fails ({@code DiskWatch})
- * leaves the leadership to the others ({@code Withdrawal}).
+ * whose process has ended is replaced at once ({@code CrashElection}). One whose disk ({@code DiskWatch}) or
+ * snapshots fail leaves the leadership to the others ({@code Withdrawal}).
  *
  * <p>Each log has a random ID ({@code LogIdentity}), stored with every replica and sent with every call, so unrelated
  * logs never mix. Members validate entries before writing them ({@code LogEntries}), and without certificates

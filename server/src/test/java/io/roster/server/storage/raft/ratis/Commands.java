@@ -23,6 +23,12 @@ final class Commands implements CommandLog.Applier {
     private final List<String> all = new ArrayList<>();
     private final Map<Long, String> byIndex = new TreeMap<>();
     private boolean isLoaded;
+    private volatile boolean isUnreadable;
+
+    /** No snapshot can be written from now on, as after damage to a content that only the last one had. */
+    void breakSnapshots() {
+        isUnreadable = true;
+    }
 
     /** The commands that have taken effect, in their order. */
     synchronized List<String> all() {
@@ -74,6 +80,11 @@ final class Commands implements CommandLog.Applier {
     /** Each command is saved as the name of a namespace. */
     @Override
     public CommandLog.Snapshot snapshot() {
+        if (isUnreadable) {
+            return file -> {
+                throw new IOException("a content is damaged");
+            };
+        }
         List<String> present = all();
         return file -> new RecordFile(file)
                 .write(present.stream()

@@ -193,6 +193,50 @@ class SnapshotTransferTest {
         assertThat(third.log().problems()).noneMatch(each -> each.kind() == Problem.Kind.RAFT_SNAPSHOT);
     }
 
+    @Test
+    void aLeaderThatCannotReplaceItsDamagedSnapshotHandsOverAndAdvisesARestart() throws Exception {
+        fallBehind(3, 3);
+        Files.write(newestSnapshot(first), new byte[0]);
+        first.commands().breakSnapshots();
+
+        ConnectedLogs.openPatiently(third);
+
+        append(third, "after");
+        eventually(() -> third.applied().equals(second.applied()));
+        assertThat(first.log().problems())
+                .filteredOn(each -> each.reason().contains("a content is damaged"))
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.remedy()).contains("restart this member"));
+    }
+
+    @Test
+    void oneSoundMemberIsEnoughToTakeOverFromALeaderWhoseSnapshotsFail() throws Exception {
+        fallBehind(3, 0);
+
+        failSnapshot(first);
+
+        eventually(() -> second.log().view().leader().equals(second.self()));
+        append(first, "after");
+    }
+
+    @Test
+    void aLeaderStaysIfTheSnapshotsOfAllMembersFail() throws Exception {
+        fallBehind(3, 0);
+        failSnapshot(second);
+        AtomicInteger questions = new AtomicInteger();
+        logs.use((from, to, call, deliver) -> {
+            questions.addAndGet(from == first && to == second && call.hasStatus() ? 1 : 0);
+            return deliver.apply(call);
+        });
+        long term = first.log().view().term();
+
+        failSnapshot(first);
+
+        questions.set(0);
+        eventually(() -> questions.get() >= 5);
+        assertThat(first.log().view().term()).isEqualTo(term);
+    }
+
     /** A leader of 0.8 can send a damaged file with the checksum of that damaged file. */
     @Test
     void aDamagedSnapshotReplacesNothing() throws Exception {
@@ -233,6 +277,14 @@ class SnapshotTransferTest {
             append(next, "led by " + next.self());
         }
         compact(first);
+    }
+
+    private static void failSnapshot(Member member) throws Exception {
+        member.commands().breakSnapshots();
+        append(member, "needs a snapshot");
+        eventually(() -> member.applied().contains("needs a snapshot"));
+        member.log().takeSnapshot();
+        eventually(() -> member.log().problems().anyMatch(each -> each.kind() == Problem.Kind.RAFT_SNAPSHOT));
     }
 
     private static void compact(Member member) throws IOException {
