@@ -6,6 +6,7 @@ import io.roster.server.cluster.Cluster;
 import io.roster.server.cluster.member.MemberInfo;
 import io.roster.server.cluster.member.MemberView;
 import io.roster.server.cluster.replication.Membership;
+import io.roster.server.cluster.rpc.LogLag;
 import io.roster.server.cluster.rpc.LogMembers;
 import io.roster.server.cluster.rpc.MemberAgreement;
 import io.roster.server.cluster.rpc.OperatorQuestions;
@@ -52,6 +53,7 @@ final class MemberLifecycle {
     private final boolean hasMembersFile;
     private final SharedFailures failures;
     private final Dismissal dismissal;
+    private final LogLag lag;
     private volatile boolean isLeaving;
 
     /** Whether this server has the persistent instances, and knows which of them fail their checks. */
@@ -76,6 +78,11 @@ final class MemberLifecycle {
         RegistryNode node = base.node();
         this.failures = new SharedFailures(questions, node.registry(), node.activeChecks(), () -> hasFailures);
         this.dismissal = new Dismissal(cluster, membership, base.durable());
+        this.lag = new LogLag(
+                logMembers,
+                sharedLog.readIndex()::mayBeStale,
+                () -> base.logView().applied(),
+                node.clients());
     }
 
     void join() throws IOException {
@@ -118,6 +125,7 @@ final class MemberLifecycle {
             } else if (!isLeaving) {
                 dismissal.onSecond();
             }
+            lag.onSecond();
             if (dismissal.isActive()) {
                 protocols.forEach(Protocol::dismiss);
             } else {

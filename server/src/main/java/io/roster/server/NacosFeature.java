@@ -4,6 +4,7 @@ package io.roster.server;
 
 import io.roster.server.admin.ConfigParts;
 import io.roster.server.admin.metrics.Metrics;
+import io.roster.server.cluster.member.HttpRedirects;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.node.RegistryNode;
@@ -175,7 +176,8 @@ public final class NacosFeature {
                 configs.listeningClients,
                 configs.endings,
                 configs.returning,
-                configs.delivery);
+                configs.delivery,
+                new HttpRedirects(node.clients()::situation, node.registry()::nowMs, 1));
         return new ConfigRoutes(
                 groups,
                 access,

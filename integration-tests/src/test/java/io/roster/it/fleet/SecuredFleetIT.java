@@ -376,14 +376,11 @@ class SecuredFleetIT {
         assertThatThrownBy(() -> cluster.at(member).get("/health/quorum")).hasMessageContaining("503");
     }
 
-    /**
-     * To the minority, the other members and their providers look as if they had crashed. As a lone survivor, it sends no
-     * Nacos client away, so the majority lists those only for their grace periods. The partition ends before that.
-     */
+    /** To the minority, the other members and their providers look as if they had crashed. Its clients move anyway. */
     @Test
     void partitionThatRejectsPackets() throws Exception {
         int member = 2;
-        List<Application> sdks = fleet.begin();
+        fleet.begin();
         fleet.startAt(member, Access.NACOS_JAVA, Access.NACOS_GO);
         fleet.startAt(0, Access.NACOS_GO);
         awaitFirstProbes();
@@ -399,7 +396,7 @@ class SecuredFleetIT {
         assertThatThrownBy(() -> cluster.runAt(member, curl)).hasMessageContaining("Connection refused");
         outlast(Stopwatch.createStarted(), PAST_NODE_LOSS_GRACE.plus(PAST_GRACE_PERIOD));
         assertThatThrownBy(() -> cluster.at(member).get("/health/quorum")).hasMessageContaining("503");
-        assertThat(fleet.applicationsAt(Members.without(member))).containsAll(sdks);
+        fleet.expectAllProvidersAt(Members.without(member));
     }
 
     @Test

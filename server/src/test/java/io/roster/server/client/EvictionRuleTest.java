@@ -70,7 +70,8 @@ class EvictionRuleTest {
                     is(Fact.MINORITY),
                     false,
                     is(Fact.SILENT) ? 60_000 : 0,
-                    is(Fact.LATE));
+                    is(Fact.LATE),
+                    false);
             long limitMs = kind == Kind.LEASE ? HeartbeatLimits.DEFAULT.deleteMs() : Long.MAX_VALUE;
             Missing client = new Missing(
                     kind,
@@ -258,7 +259,8 @@ class EvictionRuleTest {
     })
     void aLeaseWaitsForASilentMemberAsLongAsItsHeartbeatCanHang(
             long timeoutMs, boolean isFrozen, long forMs, Reason expected) {
-        Situation member = new Situation(false, false, false, false, isFrozen ? Situation.WHILE_FROZEN : 60_000, false);
+        Situation member =
+                new Situation(false, false, false, false, isFrozen ? Situation.WHILE_FROZEN : 60_000, false, false);
         Missing lease =
                 new Missing(Kind.LEASE, Cause.NO_HEARTBEAT, forMs, timeoutMs, timeoutMs, null, false, false, false);
 

@@ -38,7 +38,7 @@ public record EvictionRule(
     /** The return time of the Nacos clients that {@link NacosLibraries#returnsQuickly return quickly}. */
     private static final long QUICK_NACOS_GRACE_MS = 20_000;
 
-    /** The same after the loss of their member. A member that only seems to have crashed keeps its Nacos clients. */
+    /** The same after the loss of their member. One that only seems to have crashed must first ask them to move. */
     private static final long QUICK_NACOS_FAILOVER_MS = 35_000;
 
     /** The heartbeat timeout of Nacos. Clients with a longer one, such as Eureka's, also wait longer for a response. */

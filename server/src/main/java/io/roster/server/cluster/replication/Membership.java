@@ -249,7 +249,7 @@ public final class Membership {
         partition.update(links.present(), size, seesMoves, checkedMs);
 
         links.withFormer().forEach(link -> link.check(seesMoves, links.isConnectedElsewhere(link.member())));
-        context.clients().changeSituation(former -> partition.situation(former.isStarting(), links));
+        context.clients().changeSituation(former -> partition.situation(former, links));
         links.closeUnneeded();
         pauses.check();
         view = ClusterView.of(newViews(), next, newProblem(), links.present());

@@ -60,26 +60,32 @@ final class Partition {
         updateIsolation(links, size, nowMs);
     }
 
-    /** The situation of this server as of the last update. */
-    Situation situation(boolean isStarting, Links links) {
+    /** The situation of this server as of the last update. What does not depend on the links stays as it was. */
+    Situation situation(Situation former, Links links) {
         return new Situation(
-                isStarting,
+                former.isStarting(),
                 links.withFormer().anyMatch(Link::expectsReconnects),
                 isInMinority,
-                updatedAtMs - heardAtMs >= ISOLATION_MS,
+                isIsolated(),
                 hangMs,
                 links.present().stream()
-                        .anyMatch(link -> !link.isCurrent() && links.isConnectedElsewhere(link.member())));
+                        .anyMatch(link -> !link.isCurrent() && links.isConnectedElsewhere(link.member())),
+                former.isBehindLog());
+    }
+
+    private boolean isIsolated() {
+        return updatedAtMs - heardAtMs >= ISOLATION_MS;
     }
 
     private void updateIsolation(List<Link> links, int size, long nowMs) {
         Set<String> hearing = hearing(links);
         long others = links.stream()
-                .filter(link -> !link.isDown()
+                .filter(link -> !link.isForgotten()
                         && !hearing.contains(link.member().name())
                         && link.beacon().getPhase() != Beacon.Phase.PHASE_JOINING)
                 .count();
-        if (nowMs - updatedAtMs > PAUSE_MS) {
+        // A pause ends no isolation, or the clients that have stayed would be asked to move again.
+        if (nowMs - updatedAtMs > PAUSE_MS && !isIsolated()) {
             heardAtMs = nowMs + Link.SILENCE_MS;
         } else if (others <= size / 2) {
             heardAtMs = Math.max(heardAtMs, nowMs);

@@ -8,6 +8,7 @@ import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.client.StartupGrace;
+import io.roster.server.cluster.member.HttpRedirects;
 import io.roster.server.config.ReadIndex;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.ListStates;
@@ -40,12 +41,16 @@ public final class EurekaProtocol implements Feature {
     /** By default, a client learns at its next heartbeat, within 30 s, that it must register again. */
     private static final long RETURN_MS = 35_000;
 
+    /** A client keeps its next member, but returns to its first one every 20 minutes. That can be its next heartbeat. */
+    private static final int REDIRECTED_HEARTBEATS = 2;
+
     private final AccessControl access;
     private final PrincipalUsages usages;
     private final ListStates lists;
     private final ReadIndex readIndex;
     private final Catalogs catalogs;
     private final LookupCalls lookups;
+    private final HttpRedirects deltaRedirects;
     private final LeaseCalls leases;
     private final EditCalls edits;
     private final HttpApi api;
@@ -72,6 +77,7 @@ public final class EurekaProtocol implements Feature {
         var registrations = new EurekaRegistrations(commands, clients, namespace);
         var decoder = new RegistrationDecoder(registry.limits(), namespace);
         this.lookups = new LookupCalls(registry, access, catalogs, queries.over(NAME));
+        this.deltaRedirects = new HttpRedirects(clients::situation, registry::nowMs, 1);
         this.leases = new LeaseCalls(
                 registry,
                 access,
@@ -79,7 +85,7 @@ public final class EurekaProtocol implements Feature {
                 registrations,
                 new AddressConflicts(registry, registrations),
                 deregistrations,
-                clients::situation,
+                new HttpRedirects(clients::situation, registry::nowMs, REDIRECTED_HEARTBEATS),
                 registry.histories().wallClockMs());
         this.edits = new EditCalls(registry, access, registrations);
         propagation.addPollers(new PollingClients(registry, namespace)::delayOf);
@@ -110,9 +116,15 @@ public final class EurekaProtocol implements Feature {
         return catalogs.whyLeftOut(service);
     }
 
+    /** A client chooses the member for its polls apart from that for its heartbeats. It keeps its list after an error. */
+    private void delta(Exchange exchange) {
+        deltaRedirects.onRequest(exchange.host(), HttpRedirects.UNKNOWN_PERIOD);
+        lookups.delta(exchange);
+    }
+
     private void addRoutes(Router router, String base) {
         read(router, base + "/apps", lookups::all);
-        read(router, base + "/apps/delta", lookups::delta);
+        read(router, base + "/apps/delta", this::delta);
         read(router, base + "/apps/{app}", exchange -> lookups.application(exchange, app(exchange)));
         read(router, base + "/apps/{app}/{id}", exchange -> lookups.instance(exchange, app(exchange), id(exchange)));
         read(router, base + "/instances/{id}", exchange -> lookups.instance(exchange, null, id(exchange)));

@@ -5,7 +5,7 @@ package io.roster.server.protocol.eureka;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.primitives.Longs;
 import io.roster.server.admin.drain.Deregistrations;
-import io.roster.server.client.Situation;
+import io.roster.server.cluster.member.HttpRedirects;
 import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.EurekaState;
 import io.roster.server.core.model.EurekaStatus;
@@ -22,7 +22,7 @@ import io.roster.server.transport.http.HttpError;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
 
 /** The requests with which an application registers its instance, renews its lease and cancels it. Thread: any. */
 record LeaseCalls(
@@ -32,7 +32,7 @@ record LeaseCalls(
         EurekaRegistrations registrations,
         AddressConflicts conflicts,
         Deregistrations deregistrations,
-        Supplier<Situation> situation,
+        HttpRedirects redirects,
         long startedAtMs) {
 
     /** The time of the client's latest change in a request, or 0. */
@@ -82,7 +82,9 @@ record LeaseCalls(
                     if (needsRegistration(found) || hasOtherStatus(found.get(0), exchange)) {
                         throw registerAgain(id);
                     }
-                    situation.get().redirectHeartbeat();
+                    int periodSeconds =
+                            EurekaRegistrations.fields(found.get(0)).lease().renewalS();
+                    redirects.onRequest(List.of(app, id), TimeUnit.SECONDS.toMillis(periodSeconds));
                     // Spring's client takes any body for a failure.
                     exchange.empty(200);
                 });

@@ -25,6 +25,9 @@ public final class XdsServices implements Protocol {
 
     private final DiscoveryParts parts;
 
+    /** Whether the clients were asked to move during the present fault. Confined to the loop of {@link #balance}. */
+    private boolean hasRedirected;
+
     /**
      * @param listening the memory of what clients listen to
      * @param limits the limits of all gRPC streams
@@ -65,6 +68,16 @@ public final class XdsServices implements Protocol {
                 .forClients(
                         AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(),
                         AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod()));
+    }
+
+    /** Ends the streams once when this member can no longer serve them. The clients keep their lists, and reconnect. */
+    @Override
+    public void balance(int leaving) {
+        String reason = parts.clients().situation().redirectReason();
+        if (!reason.isEmpty() && !hasRedirected) {
+            parts.streams().forEach(stream -> stream.end(reason));
+        }
+        hasRedirected = !reason.isEmpty();
     }
 
     @Override

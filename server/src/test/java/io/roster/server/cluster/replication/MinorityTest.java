@@ -52,11 +52,11 @@ class MinorityTest {
     }
 
     @Test
-    void aLoneSurvivorSendsNoClientAwayAndFollowsDeregistrations() {
+    void aLoneSurvivorAsksClientsToMoveAndServesThoseThatStay() {
         cluster.kill(1);
         cluster.kill(2);
         cluster.pass(30_000);
-        assertThat(cluster.membership(0).isIsolated()).isFalse();
+        assertThat(lone.clients().situation().redirectReason()).isEqualTo("most members cannot reach this server");
 
         StreamClient client = lone.provider("a");
         client.registers("s", X);
@@ -65,6 +65,33 @@ class MinorityTest {
         client.deregisters("s", X);
         cluster.settle();
         assertThat(lone.list("s")).isEmpty();
+    }
+
+    @Test
+    void aProcessPauseEndsNoIsolation() {
+        cut(true);
+        cluster.pass(10_000);
+        cluster.pause(0, true);
+        cluster.pass(3_000);
+
+        cluster.pause(0, false);
+        cluster.pass(1_000);
+
+        assertThat(cluster.membership(0).isIsolated()).isTrue();
+    }
+
+    @Test
+    void theSurvivorOfForgottenMembersAsksNoClientToMove() {
+        cluster.kill(1);
+        cluster.kill(2);
+        cluster.pass(30_000);
+
+        cluster.membership(0).view().disconnected().forEach(member -> {
+            var unused = cluster.membership(0).forget(member);
+        });
+        cluster.pass(1_000);
+
+        assertThat(lone.clients().situation().redirectReason()).isEmpty();
     }
 
     @Test

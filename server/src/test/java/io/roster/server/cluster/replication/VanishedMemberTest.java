@@ -86,7 +86,7 @@ class VanishedMemberTest {
     }
 
     @Test
-    void theLastMemberDoesNotSendItsClientsAway() {
+    void theLastMemberCannotKnowThatTheOthersStayDown() {
         end(End.STOP);
         cluster.membership(2).phase(MemberInfo.Phase.LEAVING);
         cluster.settle();
@@ -94,7 +94,7 @@ class VanishedMemberTest {
         cluster.cut(1, 2, true);
         cluster.pass(30_000);
 
-        assertThat(cluster.membership(1).isIsolated()).isFalse();
+        assertThat(cluster.membership(1).isIsolated()).isTrue();
     }
 
     @Test

@@ -85,14 +85,9 @@ class StaleMemberTest extends Sites {
         other.close();
         Site stale = opened(member(ports.get(2), ports, SETTINGS));
 
-        NacosPeer listener =
-                new NacosPeer(opened(Peer.at("127.0.0.2").grpc(stale.port())).channel(), "127.0.0.2");
+        NacosPeer listener = returnedClient(stale, "");
         listenersKeepWhatTheyHave(stale, listener);
-        NacosPeer java = new NacosPeer(
-                opened(Peer.at("127.0.0.2").grpc(stale.port())).channel(),
-                "127.0.0.2",
-                "{}",
-                "Nacos-Java-Client:v2.5.1");
+        NacosPeer java = returnedClient(stale, "Nacos-Java-Client:v2.5.1");
         // A notification could overtake a confirmation.
         assertThat(listenToTwo(java)).contains("\"success\":false", "repeat the request");
         readsSayThatTheyMayBeStale(stale);
@@ -125,6 +120,18 @@ class StaleMemberTest extends Sites {
         assertThat(listenToTwo(java)).contains("limit.yaml", "absent");
         assertThat(run(stale, List.of("config", "get", "limit.yaml", "--linearizable")))
                 .isEqualTo(new Result(0, "limit: 999", ""));
+    }
+
+    /** A client that the member has asked to move, and that knows no other address. */
+    private NacosPeer returnedClient(Site stale, String version) throws Exception {
+        NacosPeer asked = nacosClient(stale, version);
+        eventually(() -> assertThat(asked.pushes().unread()).isNotEmpty());
+        asked.awaitPush("ConnectResetRequest");
+        return nacosClient(stale, version);
+    }
+
+    private NacosPeer nacosClient(Site member, String version) throws Exception {
+        return new NacosPeer(opened(Peer.at("127.0.0.2").grpc(member.port())).channel(), "127.0.0.2", "{}", version);
     }
 
     private void listenersKeepWhatTheyHave(Site stale, NacosPeer listener) {

@@ -177,7 +177,8 @@ class ListStateTest extends Sites {
         List<Site> others = List.of(startMember(1), startMember(2));
         watch.until(each -> each.hasSnapshot() && !each.getSnapshot().getStartupGrace());
         readers.site().awaitMembers(3);
-        readers.assertAll(COMPLETE);
+        // While it was alone, the member may have asked the first Nacos client to move.
+        readers(readers.site()).assertAll(COMPLETE);
 
         others.forEach(Site::close);
         Site.eventually(() -> assertThat(readers.site().parts().members().all())

@@ -8,7 +8,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.text.Text;
 import org.jspecify.annotations.Nullable;
 
-/** How a connection has begun, for {@link NextConnections}. Thread: any; its first requests are guarded by its monitor. */
+/** How a connection has begun, for {@link NextConnections} and {@link RedirectedClients}. Thread: any; its first requests are guarded by its monitor. */
 final class ConnectionStart {
     /** A reconnecting client uses its next connection only after closing the former one. The server may see that this much later. */
     private static final long OVERTAKING_MS = 1_000;
@@ -23,6 +23,7 @@ final class ConnectionStart {
     private long firstReadMs = Long.MAX_VALUE;
     private String firstAddress = "";
     private boolean hasEnded;
+    private long streamEndMs = Long.MAX_VALUE;
 
     ConnectionStart(String host, @Nullable Integer handshake, long atMs) {
         this.host = host;
@@ -36,6 +37,11 @@ final class ConnectionStart {
 
     String host() {
         return host;
+    }
+
+    /** The same for all connections of one client, and for similar clients on its host. */
+    String kind() {
+        return host + ' ' + handshake;
     }
 
     long ageMs(long nowMs) {
@@ -59,6 +65,15 @@ final class ConnectionStart {
 
     synchronized void end() {
         hasEnded = true;
+    }
+
+    synchronized void onStreamEnded(long nowMs) {
+        end();
+        streamEndMs = Math.min(streamEndMs, nowMs);
+    }
+
+    synchronized boolean hasStreamEndedBy(long atMs) {
+        return streamEndMs <= atMs;
     }
 
     /** Whether it may be the next connection of a client on the same host. */

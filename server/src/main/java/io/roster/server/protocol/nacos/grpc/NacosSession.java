@@ -77,6 +77,9 @@ final class NacosSession implements OutboundStream {
     private final ClientMove move;
     private boolean hasEnded;
 
+    /** Null once it is decided whether the client is asked to move, until this server works again. */
+    private RedirectedClients.@Nullable History history;
+
     /** Null unless a registration or a subscription was refused for its token. */
     private @Nullable RefusedToken refused;
 
@@ -107,6 +110,7 @@ final class NacosSession implements OutboundStream {
         this.configWatches = new FuzzyWatches(parts, shared.configWatches(), loop, out);
         this.logins = new SessionLogins(parts.access().openCalls(), revoked -> loop.execute(() -> onRevoked(revoked)));
         this.move = new ClientMove(loop, configs::isListenDue);
+        this.history = shared.redirected().onHandshake(start);
         shared.keepAlive(fanout).add(this);
     }
 
@@ -332,10 +336,7 @@ final class NacosSession implements OutboundStream {
         if (!isReplaced && logins.mayHaveLoggedIn(parts.access().anonymous(), nowMs)) {
             askToReconnect(null, leavingMs(), "it must repeat its anonymous requests with its login");
         }
-        if (parts.clients().situation().isIsolated() && !isReplaced && start.ageMs(nowMs) >= 2 * RECONNECT_MS) {
-            // It tries the next address of its list, and comes back here if no other member responds.
-            askToReconnect(null, leavingMs(), "most members cannot reach this server");
-        }
+        redirectOnce(nowMs);
         if (!out.isReady()) {
             fanout.slowConsumers().add(this);
         }
@@ -344,6 +345,24 @@ final class NacosSession implements OutboundStream {
             case PROBE -> out.send(request("ClientDetectionRequest", json -> {}));
             case LOST ->
                 close(CloseReason.LOST, "it sent nothing for 20 s, and then did not respond to a probe within 5 s");
+        }
+    }
+
+    /**
+     * The client tries the next address of its list, and comes back if no other member responds. A new connection gets
+     * some time first, because a slow move can fail the calls with which an application starts.
+     */
+    private void redirectOnce(long nowMs) {
+        String reason = parts.clients().situation().redirectReason();
+        if (reason.isEmpty()) {
+            history = RedirectedClients.History.NOT_ASKED;
+        } else if (history != null && !isReplaced && start.ageMs(nowMs) >= RECONNECT_MS) {
+            // A Java client opens its next connection before it closes this one.
+            long returnMs = isJavaClient() ? 0 : RECONNECT_MS;
+            if (shared.redirected().tryAsk(start, history, returnMs)) {
+                askToReconnect(null, leavingMs(), reason);
+            }
+            history = null;
         }
     }
 
@@ -437,7 +456,7 @@ final class NacosSession implements OutboundStream {
     void end(CloseReason reason, String message) {
         move.onStreamEnded();
         connection.close(this);
-        start.end();
+        start.onStreamEnded(loop.nowMs());
         GracePeriods grace = parts.clients().gracePeriods();
         if (isReplaced) {
             grace.onStreamReplaced(client, loop, REDO_MS, message);

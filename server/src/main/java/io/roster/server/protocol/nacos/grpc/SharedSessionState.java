@@ -19,6 +19,7 @@ import java.util.Objects;
 record SharedSessionState(
         Map<Fanout, SessionKeepAlive> keepAlives,
         NextConnections nextConnections,
+        RedirectedClients redirected,
         ServerChecks serverChecks,
         FuzzyWatchIndex watches,
         FuzzyWatchIndex configWatches,
@@ -42,6 +43,7 @@ record SharedSessionState(
         return new SharedSessionState(
                 Map.copyOf(keepAlives),
                 nextConnections,
+                new RedirectedClients(loop),
                 new ServerChecks(parts, nextConnections, loop),
                 watches,
                 configWatches,

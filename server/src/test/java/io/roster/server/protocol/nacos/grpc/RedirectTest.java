@@ -39,26 +39,77 @@ class RedirectTest {
 
     @ParameterizedTest
     @ValueSource(strings = {JAVA, GO, "Nacos-Python-Client:v3.2.0", "Nacos-Rust-Client:0.8.0", ""})
-    void anIsolatedMemberSendsAClientAwayAndKeepsItsInstanceIfItReturns(String version) {
-        otherMember = MemberView.State.LOST;
-        server.clients.changeSituation(
-                former -> new Situation(former.isStarting(), false, false, /* isIsolated= */ true, 0, false));
-        NacosWireServer.Client client = server.client(version);
-        client.register("orders", "127.0.0.9");
-        server.loops.advance(19_000);
-        client.ask("HealthCheckRequest", "{}");
+    void anIsolatedMemberAsksAClientOnceAndServesItIfItReturns(String version) {
+        isolate(true);
+        NacosWireServer.Client client = provider(version);
+        pass(9, client);
         assertThat(client.received()).isEmpty();
 
-        server.loops.advance(version.equals(JAVA) ? 12_000 : 4_000);
+        pass(2, client);
 
         assertAskedWithoutAnAddress(client);
-        assertThat(client.stream.status()).isNotNull();
-        assertThat(server.node.list("orders")).hasSize(1);
-        NacosWireServer.Client returned = server.client(version);
-        returned.register("orders", "127.0.0.9");
-        server.loops.advance(19_000);
+        NacosWireServer.Client returned = reconnect(client, version);
+        long revision = server.node.revision("orders");
+        pass(300, returned);
         assertThat(returned.received()).isEmpty();
+        assertThat(returned.stream.status()).isNull();
         assertThat(server.node.list("orders")).hasSize(1);
+        assertThat(server.node.revision("orders")).isEqualTo(revision);
+    }
+
+    @Test
+    void aMemberThatCannotApplyTheLogAsksItsClientsToMove() {
+        NacosWireServer.Client client = provider(JAVA);
+        pass(30, client);
+
+        server.clients.changeSituation(former -> former.behindLog(true));
+        pass(2, client);
+
+        assertAskedWithoutAnAddress(client);
+    }
+
+    @Test
+    void aClientThatHasStayedIsAskedAgainInTheNextFault() {
+        isolate(true);
+        NacosWireServer.Client returned = reconnect(askedProvider(), JAVA);
+        pass(30, returned);
+        isolate(false);
+        pass(2, returned);
+        assertThat(returned.received()).isEmpty();
+
+        isolate(true);
+        pass(2, returned);
+
+        assertAskedWithoutAnAddress(returned);
+    }
+
+    /** It may also be a new process on the same host. */
+    @Test
+    void aClientThatAnotherMemberSendsBackIsAskedOnlyOnceMore() {
+        isolate(true);
+        for (int round = 0; round < 2; round++) {
+            askedProvider().stream.halfCloses();
+            server.loops.advance(11_000);
+        }
+
+        NacosWireServer.Client returned = provider(JAVA);
+        pass(300, returned);
+
+        assertThat(returned.received()).isEmpty();
+    }
+
+    @Test
+    void aNewClientIsAskedAlthoughItConnectsWhileSimilarOnesLeave() {
+        isolate(true);
+        List<NacosWireServer.Client> leaving = List.of(server.client(JAVA), server.client(JAVA));
+        server.loops.advance(11_000);
+        leaving.forEach(RedirectTest::assertAskedWithoutAnAddress);
+
+        NacosWireServer.Client newcomer = server.client(JAVA);
+        leaving.forEach(each -> each.stream.halfCloses());
+        pass(11, newcomer);
+
+        assertAskedWithoutAnAddress(newcomer);
     }
 
     @ParameterizedTest
@@ -141,6 +192,47 @@ class RedirectTest {
 
         assertAskedWithoutAnAddress(client);
         assertThat(open).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("UNAVAILABLE");
+    }
+
+    private void isolate(boolean isIsolated) {
+        otherMember = isIsolated ? MemberView.State.ENDED : MemberView.State.CONNECTED;
+        server.clients.changeSituation(former -> new Situation(false, false, isIsolated, isIsolated, 0, false, false));
+    }
+
+    private NacosWireServer.Client provider(String version) {
+        NacosWireServer.Client client = server.client(version);
+        client.register("orders", "127.0.0.9");
+        return client;
+    }
+
+    private NacosWireServer.Client askedProvider() {
+        NacosWireServer.Client client = provider(JAVA);
+        pass(11, client);
+        assertAskedWithoutAnAddress(client);
+        return client;
+    }
+
+    /** A Java client opens its next connection first. Others may wait for the end of their stream. */
+    private NacosWireServer.Client reconnect(NacosWireServer.Client former, String version) {
+        if (!version.equals(JAVA)) {
+            server.loops.advance(5_000);
+            assertThat(former.stream.status()).isNotNull();
+        }
+        NacosWireServer.Client next = server.client(version);
+        if (version.equals(JAVA)) {
+            former.stream.halfCloses();
+        }
+        server.loops.advance(3_000);
+        assertThat(server.node.list("orders")).hasSize(1);
+        next.register("orders", "127.0.0.9");
+        return next;
+    }
+
+    private void pass(int seconds, NacosWireServer.Client alive) {
+        for (int second = 0; second < seconds; second++) {
+            alive.ask("HealthCheckRequest", "{}");
+            server.loops.advance(1_000);
+        }
     }
 
     private static void assertAskedWithoutAnAddress(NacosWireServer.Client client) {

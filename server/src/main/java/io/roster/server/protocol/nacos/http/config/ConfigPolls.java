@@ -6,6 +6,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.roster.server.admin.configs.ConfigDelivery;
 import io.roster.server.client.ClientHosts;
+import io.roster.server.cluster.member.HttpRedirects;
 import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigStore;
@@ -54,6 +55,7 @@ public final class ConfigPolls {
     private final ListenerEndings endings;
     private final ReturningListeners returning;
     private final ConfigDelivery delivery;
+    private final HttpRedirects redirects;
 
     /** The last polls of such clients. */
     private final ConcurrentMap<Sender, Poll> absent = new ConcurrentHashMap<>();
@@ -79,7 +81,8 @@ public final class ConfigPolls {
             ListeningClients listeningClients,
             ListenerEndings endings,
             ReturningListeners returning,
-            ConfigDelivery delivery) {
+            ConfigDelivery delivery,
+            HttpRedirects redirects) {
         this.clock = clock;
         this.listening = listening;
         this.store = store;
@@ -87,6 +90,13 @@ public final class ConfigPolls {
         this.endings = endings;
         this.returning = returning;
         this.delivery = delivery;
+        this.redirects = redirects;
+    }
+
+    /** Fails if the client should try another member. It keeps the member that responds to its next poll. */
+    void redirectOnce(ConfigClient client, Set<ConfigKey> keys) {
+        // The keys could take much memory.
+        redirects.onRequest(new Sender(client, keys).hashCode(), HttpRedirects.UNKNOWN_PERIOD);
     }
 
     /** A client has read the version of a rollout. */

@@ -386,6 +386,7 @@ final class NacosConfigCalls {
             exchange.text(200, changed.toString());
             return;
         }
+        polls.redirectOnce(client, listened.keySet());
         ConfigPolls.Poll poll;
         try {
             poll = polls.add(exchange, client, listened);

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.nacos.http.naming;
 
 import io.roster.server.client.ClientManager;
+import io.roster.server.cluster.member.HttpRedirects;
 import io.roster.server.core.command.ClaimKey;
 import io.roster.server.core.command.EphemeralCommand.RecordHeartbeat;
 import io.roster.server.core.command.InstanceMatch;
@@ -29,6 +30,7 @@ import io.roster.server.transport.http.HttpError;
 import io.roster.server.transport.http.Parameters;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,12 @@ final class HeartbeatCalls {
     private static final int RECORDED = 10_200;
     private static final int NOT_REGISTERED = 20_404;
 
+    /**
+     * The Java client 1.x picks a random member for each heartbeat. If this many in a row arrive here, it has no other
+     * one.
+     */
+    private static final int REDIRECTED_HEARTBEATS = 10;
+
     private final Registry registry;
     private final AuthorizedRegistry commands;
     private final AccessControl access;
@@ -50,6 +58,7 @@ final class HeartbeatCalls {
     private final FormReader reader;
     private final Switches switches;
     private final InstanceCalls instances;
+    private final HttpRedirects redirects;
 
     HeartbeatCalls(
             Registry registry,
@@ -68,6 +77,7 @@ final class HeartbeatCalls {
         this.reader = reader;
         this.switches = switches;
         this.instances = instances;
+        this.redirects = new HttpRedirects(clients::situation, registry::nowMs, REDIRECTED_HEARTBEATS);
     }
 
     /** The answer to a heartbeat. */
@@ -87,37 +97,43 @@ final class HeartbeatCalls {
             }
             Instance instance = reader.instance(parameters, beat);
             FullHeartbeat full = new FullHeartbeat(instance, !beat.cluster.isEmpty(), beat.hasWeight);
-            record(exchange, service, instance.key(), full, answer(exchange));
+            record(exchange, service, instance.key(), full, answerOrRedirect(exchange, service, instance.key()));
         } else if (parameters.values().containsKey(BEAT) && !parameters.has("ip")) {
-            answer(exchange).accept(null);
+            answer(exchange, null);
         } else {
-            record(exchange, service, reader.key(parameters), null, answer(exchange));
+            InstanceKey key = reader.key(parameters);
+            record(exchange, service, key, null, answerOrRedirect(exchange, service, key));
         }
     }
 
-    private Consumer<@Nullable Long> answer(Exchange exchange) {
+    private Consumer<@Nullable Long> answerOrRedirect(Exchange exchange, ServiceName service, InstanceKey key) {
         return intervalMs -> {
-            if (intervalMs == null) {
-                // Despite its status, this response is no successful registration.
-                exchange.about(null);
-            }
             // Clients in other languages may pass an error on to their application.
             if (intervalMs != null && exchange.agent().startsWith("Nacos-Java-Client")) {
-                clients.situation().redirectHeartbeat();
+                redirects.onRequest(List.of(service, key.ip(), key.port()), periodMs(intervalMs));
             }
-            exchange.json(
-                    200,
-                    new Answer(
-                            intervalMs == null
-                                            || intervalMs
-                                                    == reader.limits()
-                                                            .heartbeats()
-                                                            .intervalMs()
-                                    ? switches.heartbeatIntervalMs()
-                                    : intervalMs,
-                            intervalMs == null ? NOT_REGISTERED : RECORDED,
-                            switches.hasLightHeartbeats()));
+            answer(exchange, intervalMs);
         };
+    }
+
+    private void answer(Exchange exchange, @Nullable Long intervalMs) {
+        if (intervalMs == null) {
+            // Despite its status, this response is no successful registration.
+            exchange.about(null);
+        }
+        exchange.json(
+                200,
+                new Answer(
+                        periodMs(intervalMs),
+                        intervalMs == null ? NOT_REGISTERED : RECORDED,
+                        switches.hasLightHeartbeats()));
+    }
+
+    /** The switch applies to each instance without an interval of its own. */
+    private long periodMs(@Nullable Long intervalMs) {
+        return intervalMs == null || intervalMs == reader.limits().heartbeats().intervalMs()
+                ? switches.heartbeatIntervalMs()
+                : intervalMs;
     }
 
     private static InstanceBody read(String json) {
