@@ -34,6 +34,8 @@ final class ManualNetwork {
         NONE,
         /** They end on both sides, and new ones fail. */
         CUT,
+        /** The same, but new ones are refused, as by the port of a member that has crashed. */
+        REJECTED,
         /** Nothing arrives until the fault ends, and neither side notices. */
         SILENT
     }
@@ -55,7 +57,7 @@ final class ManualNetwork {
         for (Connection each : List.copyOf(connections)) {
             if (each.from.equals(from) && each.to.equals(to)) {
                 each.isSilent = fault == Fault.SILENT;
-                if (fault == Fault.CUT) {
+                if (fault == Fault.CUT || fault == Fault.REJECTED) {
                     each.end();
                 }
             }
@@ -88,10 +90,10 @@ final class ManualNetwork {
                 Connection connection = new Connection(from, to, receiver);
                 Membership server = servers.get(to.name());
                 connection.isSilent = fault(from, to) == Fault.SILENT;
-                if (server == null || fault(from, to) == Fault.CUT) {
+                if (server == null || fault(from, to) == Fault.CUT || fault(from, to) == Fault.REJECTED) {
                     receiver.onEnd(
                             "no connection",
-                            fault(from, to) != Fault.NONE
+                            fault(from, to) == Fault.CUT || connection.isSilent
                                     ? MemberTransport.Ending.UNREACHABLE
                                     : MemberTransport.Ending.ENDED);
                 } else {

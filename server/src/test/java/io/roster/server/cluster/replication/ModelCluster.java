@@ -77,6 +77,8 @@ final class ModelCluster {
                 cluster.disturb(last, first, Fault.SILENT);
             }
             case ISOLATE -> members().forEach(other -> cluster.cut(first, other, true));
+            case REJECT -> reject(first, last);
+            case REJECT_ALL -> members().forEach(other -> reject(first, other));
             case HEAL -> members().forEach(other -> cluster.cut(first, other, false));
             case PAUSE -> ifRunning(first, () -> cluster.pause(first, true));
             case RESUME -> ifRunning(first, () -> cluster.pause(first, false));
@@ -115,6 +117,11 @@ final class ModelCluster {
         return IntStream.range(0, cluster.size());
     }
 
+    private void reject(int one, int other) {
+        cluster.disturb(one, other, Fault.REJECTED);
+        cluster.disturb(other, one, Fault.REJECTED);
+    }
+
     private void ifRunning(int member, Runnable step) {
         if (cluster.isRunning(member)) {
             step.run();
@@ -134,6 +141,12 @@ final class ModelCluster {
     }
 
     private void tick() {
+        programs.forEach((number, program) -> {
+            // Half of the programs know only the address of their present member.
+            if (number >= ModelProgram.Kind.values().length) {
+                program.followRedirect();
+            }
+        });
         programs.values().forEach(ModelProgram::act);
         cluster.pass(TICK_MS);
         nowMs += TICK_MS;

@@ -151,6 +151,26 @@ final class ModelProgram {
                 : model.cluster().membership(next).links().catchUp();
     }
 
+    /** Tries a random member if its own one asks for that, and stays if that one cannot serve it either. */
+    void followRedirect() {
+        if (server != null && asksToMove(member)) {
+            int next = model.cluster().random().nextInt(model.cluster().size());
+            if (model.serves(next) && !asksToMove(next)) {
+                moveTo(next);
+            }
+        }
+    }
+
+    private boolean asksToMove(int asking) {
+        return model.serves(asking)
+                && !model.cluster()
+                        .node(asking)
+                        .clients()
+                        .situation()
+                        .redirectReason()
+                        .isEmpty();
+    }
+
     /** Does what is due. */
     void act() {
         TestCluster cluster = model.cluster();

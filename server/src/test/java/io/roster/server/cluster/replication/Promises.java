@@ -82,6 +82,7 @@ final class Promises {
         noteWishes(nowMs, programs);
         for (int member = 0; member < cluster.size(); member++) {
             if (model.serves(member)) {
+                checkRedirect(member, nowMs);
                 for (ModelProgram program : programs) {
                     for (Wish wish : wishesOf(program)) {
                         check(member, program, wish, nowMs);
@@ -127,6 +128,26 @@ final class Promises {
     /** Whether all servers had found a way to each other by some time, and no link or member has changed since. */
     boolean isCalmSince(long sinceMs) {
         return sinceMs - Math.max(faultMs, splitMs) >= SOON_MS;
+    }
+
+    private void checkRedirect(int member, long nowMs) {
+        if (nowMs - faultMs < SOON_MS) {
+            return;
+        }
+        boolean asks =
+                !cluster.node(member).clients().situation().redirectReason().isEmpty();
+        long apart = members()
+                .filter(other -> !reaches[other][member] && !reaches[member][other])
+                .count();
+        long together = members()
+                .filter(other -> reaches[other][member] && reaches[member][other])
+                .count();
+        if (!asks && apart > cluster.size() / 2) {
+            throw new AssertionError("a member without a way to the majority asks its clients to move: " + member);
+        }
+        if (asks && together > cluster.size() / 2) {
+            throw new AssertionError("a member of the majority keeps its clients: " + member);
+        }
     }
 
     /** Checks what must hold some time after the last fault. */

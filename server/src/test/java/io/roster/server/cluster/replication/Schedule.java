@@ -34,6 +34,8 @@ record Schedule(int members, long seed, List<Step> steps) {
         CUT_ONE_WAY(1, "member M cannot call member M"),
         SILENCE(2, "members M and M lose their packets"),
         ISOLATE(1, "member M is cut off"),
+        REJECT(1, "members M and M reject their packets"),
+        REJECT_ALL(1, "member M and all others reject their packets"),
         HEAL(2, "the links of member M work"),
         PAUSE(1, "member M pauses"),
         RESUME(2, "member M goes on"),
