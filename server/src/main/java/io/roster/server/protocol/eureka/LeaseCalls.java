@@ -24,8 +24,8 @@ import io.roster.server.transport.http.HttpError;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The requests with which an application registers its instance, renews its lease and cancels it. Thread: any. */
 record LeaseCalls(
