@@ -288,7 +288,8 @@ final class Workload implements AutoCloseable {
     }
 
     private PlainRead nextPlainRead() {
-        return PlainRead.values()[plainReads.getAndIncrement() % PlainRead.values().length];
+        List<PlainRead> all = List.of(PlainRead.values());
+        return all.get(plainReads.getAndIncrement() % all.size());
     }
 
     private String newContent() {
