@@ -60,7 +60,8 @@ public final class StreamProvider implements WireProvider.WithStream {
     @Override
     public void leave() {
         if (kind == ClientKind.CLIENT_KIND_IP_PORT) {
-            streams.getLast().requestOk(ClientMessages.deregister(SERVICE));
+            // After the loss of a member, the reply waits for subscribers that may return.
+            streams.getLast().send(ClientMessages.deregister(SERVICE));
         }
         streams.getLast().halfCloses();
     }
