@@ -167,7 +167,7 @@ final class ServiceEditor implements EditableService {
             } else if (claim == null || (claim.isRemote() && !claim.isLeased())) {
                 // If there is a claim, the message is late: its client has moved, and has registered the instance
                 // there.
-                throw notRegistered(key);
+                throw notDeregistered(key);
             } else {
                 claims.add(claim);
             }
@@ -253,6 +253,13 @@ final class ServiceEditor implements EditableService {
             claim = claim == null ? shard.addresses.find(state, key) : claim;
         }
         return claim;
+    }
+
+    private RegistryException notDeregistered(ClaimKey key) {
+        boolean hasOthers = state != null && !state.claims(key.key()).isEmpty();
+        return RegistryException.notFound(key.key() + " of " + name + " by client " + key.clientId()
+                + ": not registered"
+                + (hasOthers ? ". Another client keeps this instance registered; stop that client, or drain it" : ""));
     }
 
     private RegistryException notRegistered(ClaimKey key) {
