@@ -93,7 +93,7 @@ function Unused() {
       ]} />`}<//>
     <section class="card"><h2>${t('Unused services')}</h2>
       <div class="row"><label>${t('Days')}<input type="number" min="0" step="any" value=${days} onChange=${({ target }) => target.value > 0 && setDays(Number(target.value))} /></label>
-        ${state.data && html`<span class="soft">${t('The use of services is known for the last {0}, since a server started.', duration(state.data.knownMs))}</span>`}</div>
+        ${state.data && !state.data.problem && html`<span class="soft">${t('The use of services is known for the last {0}, since a server started.', duration(state.data.knownMs))}</span>`}</div>
       ${state.data && html`${cutNote(state.data, 'unused')}<${Table} caption=${t('Unused services')} rows=${unused}
         pageRows=${UNUSED_PAGE} truncated=${isCut(state.data, 'unused')} empty=${isKnown ? none(state.data, 'unused') : t('Not known yet. Choose a shorter time.')} columns=${name} />`}</section>`;
 }

@@ -197,8 +197,10 @@ public final class Callers {
         long knownMs = answers.byServer().values().stream()
                 .mapToLong(answer -> Math.max(answer.getKnownMs(), answer.getUnusedMs()))
                 .reduce(Long.MAX_VALUE, Math::min);
+        // A member that does not respond may have had queries.
+        boolean isKnown = answers.problem().isEmpty() && knownMs >= wantedMs(request);
         return ListUnusedResponse.newBuilder()
-                .addAllUnused(knownMs < wantedMs(request) ? Set.of() : everywhere)
+                .addAllUnused(isKnown ? everywhere : Set.of())
                 .addAllMissing(Collections2.transform(missing.values(), ListUnusedResponse.Missing.Builder::build))
                 .setUnusedMs(Math.min(wantedMs(request), knownMs))
                 .setKnownMs(knownMs)

@@ -191,6 +191,7 @@ final class DiagnosisCommands {
                                             : "")));
             answer.getUnusedList().forEach(each -> table.serviceRow(each, "no subscriber and no query for " + time));
             print(answer, table, out);
+            requireComplete(answer.getProblem());
             String known = "The use of services is known for the last " + Table.duration(answer.getKnownMs())
                     + ", since a server started.";
             if (answer.getUnusedMs() < ms) {
@@ -199,7 +200,6 @@ final class DiagnosisCommands {
             } else if (!isJson()) {
                 out.println(known);
             }
-            requireComplete(answer.getProblem());
             if (answer.getMissingCount() + answer.getUnusedCount() > 0) {
                 throw CommandException.found("Found " + Table.count(answer.getMissingCount(), "missing service")
                         + " and " + Table.count(answer.getUnusedCount(), "unused service") + '.');

@@ -8,12 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.roster.proto.v1.ListUnusedRequest;
 import io.roster.proto.v1.ListUnusedResponse;
 import io.roster.proto.v1.ServiceRef;
+import io.roster.server.fixture.Ports;
 import io.roster.server.fixture.server.ShiftedClocks;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
+import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A service counts as unused only for a time in which the server has observed it. */
@@ -48,6 +52,24 @@ class UnusedServicesTest extends Sites {
         assertThat(unusedFor(site, 1).getUnusedList())
                 .extracting(ServiceRef::getName)
                 .containsExactly("billing", "reports");
+    }
+
+    @Test
+    @Tag("cluster")
+    void nothingIsUnusedWhileAMemberDoesNotRespond() {
+        List<Site> members = cluster(List.of(Ports.free(), Ports.free(), Ports.free()), Map.of(Setting.LEAVE_GRACE, 0));
+        Site asked = members.get(0);
+        asked.register("reports", Site.persistent(1));
+        ListUnusedRequest request =
+                ListUnusedRequest.newBuilder().setUnusedMs(1).build();
+        Site.eventually(() -> assertThat(asked.diagnosis().listUnused(request).getUnusedList())
+                .hasSize(1));
+
+        members.get(2).close();
+
+        ListUnusedResponse response = asked.diagnosis().listUnused(request);
+        assertThat(response.getSilentMembersList()).hasSize(1);
+        assertThat(response.getUnusedList()).isEmpty();
     }
 
     private Site start() throws IOException {
