@@ -12,7 +12,12 @@ import io.roster.it.fixture.eureka.EurekaProgram;
 import io.roster.it.fixture.eureka.EurekaProgram.Client;
 import io.roster.it.fixture.server.TestServer;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +30,8 @@ class EurekaDeltaIT {
 
     @ParameterizedTest
     @EnumSource(mode = EXCLUDE, names = "NODE")
-    void aClientFollowsEachKindOfChangeWithoutAWholeList(Client client, @TempDir Path data) throws IOException {
+    void aClientFollowsEachKindOfChangeWithoutAWholeList(Client client, @TempDir Path data)
+            throws IOException, InterruptedException {
         EurekaProgram.assumeBuilt();
         try (DeltaServer server = new DeltaServer(data);
                 EurekaProgram program = new EurekaProgram(client, EurekaProgram.url(server.port))) {
@@ -54,7 +60,11 @@ class EurekaDeltaIT {
                     .untilAsserted(() -> assertThat(orders.fields('c'))
                             .containsEntry("port", "9090/true")
                             .containsEntry("metadata.color", "green"));
-            orders.close();
+            for (char instance : List.of('b', 'c', 'd')) {
+                // A client's own cancel can overtake its last heartbeat, whose 404 makes it register again.
+                orders.silence(instance);
+                cancel(server.port, orders.expand("apps/orders/#" + instance));
+            }
             orders.awaitCached("");
 
             assertThat(orders.ask("reloaded")).isEqualTo("false");
@@ -87,5 +97,15 @@ class EurekaDeltaIT {
                 assertThat(orders.ask("delta orders")).isEqualTo("#b=UP");
             }
         }
+    }
+
+    private static void cancel(int port, String path) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(EurekaProgram.url(port) + path))
+                .DELETE()
+                .build();
+        assertThat(HttpClient.newHttpClient()
+                        .send(request, HttpResponse.BodyHandlers.discarding())
+                        .statusCode())
+                .isEqualTo(200);
     }
 }
