@@ -98,7 +98,7 @@ class ClaimsTest {
         node.settle();
         RecordedAck answer = a.deregisters("orders", "10.0.0.1:80", "10.0.0.3:80");
         node.settle();
-        assertThat(answer.refusal()).hasMessageContaining("10.0.0.3:80").hasMessageContaining("register again");
+        assertThat(answer.refusal()).hasMessageContaining("10.0.0.3:80").hasMessageContaining("not registered");
         assertThat(node.list("orders")).hasSize(2);
     }
 
