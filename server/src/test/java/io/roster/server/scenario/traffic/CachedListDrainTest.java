@@ -170,7 +170,6 @@ class CachedListDrainTest extends Sites {
     }
 
     @Test
-    @Tag("cluster")
     void aResponseOfAnotherMemberCounts() throws IOException {
         List<Integer> ports = List.of(Ports.free(), Ports.free());
         Site withoutDns = opened(member(ports.get(0), ports, Map.of()));
