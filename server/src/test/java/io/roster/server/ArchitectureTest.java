@@ -123,6 +123,7 @@ class ArchitectureTest {
     /** A future for each registration or heartbeat would cost too much. All other results are futures. */
     private static final List<String> USERS_OF_CALLBACKS = List.of(
             "admin.drain.Deregistrations",
+            "admin.drain.Removal",
             "cluster.rpc.ConfirmedCommands",
             "storage.raft.DurableCommands",
             "storage.raft.OverrideExpiry",
