@@ -85,6 +85,7 @@ record ServerData(
         if (config.isWarmStart()) {
             UpgradeSnapshot.keep(config.dataDirectory(), ServerVersion.text());
         }
+        UpgradeBackup.endWaiver(config.dataDirectory());
     }
 
     /** Whether this server lacks durable data that its cluster has, has had or may have. */

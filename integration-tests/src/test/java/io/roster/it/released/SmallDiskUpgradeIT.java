@@ -38,13 +38,18 @@ class SmallDiskUpgradeIT {
     }
 
     private RosterProcess startReleased(String release) {
+        return launchReleased(release).openLog();
+    }
+
+    /** It writes nothing, so it also works with a full disk. */
+    private RosterProcess launchReleased(String release) {
         Path jar = ProgramHome.PROGRAMS
                 .resolve("released-servers/" + release + ".jar")
                 .toAbsolutePath();
         TestTools.assumeFile(jar);
         Map<String, String> environment = new HashMap<>(DiskImage.ENVIRONMENT);
         environment.put(RosterProcess.SERVER_JAR, jar.toString());
-        return RosterProcess.startOn(port, environment).openLog();
+        return RosterProcess.startOn(port, environment);
     }
 
     private static String key(String namespace, String name) {
@@ -79,6 +84,18 @@ class SmallDiskUpgradeIT {
             first = publishFirst("orders");
             IntStream.range(0, 9).forEach(i -> publish("prod", "orders", "v" + i, 20_000));
             assertThatThrownBy(() -> publishAndDelete(0, 200)).hasMessageContaining("is full");
+            previous.stop();
+        }
+        try (RosterProcess stopped = RosterProcess.launchOn(port, DiskImage.ENVIRONMENT)) {
+            assertThat(stopped.exitCode()).isOne();
+            assertThat(stopped.output()).anyMatch(line -> line.matches(".*before it changed the data.*touch .*skip.*"));
+        }
+        try (RosterProcess previous = launchReleased("0.7")) {
+            assertThat(api.call("Config/Get", "{" + key("prod", "orders") + "}")
+                            .path("content")
+                            .asText())
+                    .startsWith("v8");
+            Files.createFile(previous.data().resolve("before-upgrade.skip"));
             previous.stop();
         }
 

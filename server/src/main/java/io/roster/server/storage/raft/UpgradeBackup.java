@@ -4,6 +4,7 @@ package io.roster.server.storage.raft;
 
 import io.roster.server.files.AtomicFiles;
 import io.roster.server.files.PrivateFiles;
+import io.roster.server.text.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +26,9 @@ public final class UpgradeBackup {
     static final String BACKUP = "before-upgrade.backup";
 
     static final String PREVIOUS = BACKUP + ".previous";
+
+    /** An operator creates this file for one upgrade that may go on without a way back. */
+    private static final String WAIVER = "before-upgrade.skip";
 
     /** The version that has opened the log last. Servers that do not know this file leave it out when they restore data. */
     private static final String OPENED_BY = "opened-by";
@@ -65,14 +69,29 @@ public final class UpgradeBackup {
         return opened;
     }
 
-    /** The error of a start that cannot save a file for a downgrade. */
-    public static IOException unsaved(Path file, IOException failure) {
-        return new IOException(
-                "the upgrade has stopped before it changed the data, because " + file + " could not be saved for a"
-                        + " downgrade: " + PrivateFiles.problem(failure)
-                        + ". Make room for a copy of the data on that disk,"
-                        + " and start again. Until then, you can start the former version",
-                failure);
+    /**
+     * A file for a downgrade could not be saved.
+     *
+     * @throws IOException unless the operator has accepted that
+     */
+    public static void onUnsaved(Path data, Path file, IOException failure) throws IOException {
+        String problem = file + " could not be saved for a downgrade: " + PrivateFiles.problem(failure);
+        if (!Files.exists(data.resolve(WAIVER))) {
+            throw new IOException(
+                    "the upgrade has stopped before it changed the data, because " + problem
+                            + ". Make room for a copy of the data, or start the former version. To go on without this"
+                            + " file, write a backup to another disk with roster backup, and run: touch "
+                            + Shell.quoted(data.resolve(WAIVER).toString()),
+                    failure);
+        }
+        log.warn("{}; the upgrade goes on, because {} exists", problem, WAIVER);
+    }
+
+    /** The operator's consent does not extend to the next upgrade. */
+    public static void endWaiver(Path data) throws IOException {
+        if (Files.exists(data.resolve(WAIVER))) {
+            Files.delete(data.resolve(WAIVER));
+        }
     }
 
     /** The version in a marker file; empty if the file is missing or damaged. */
@@ -101,10 +120,11 @@ public final class UpgradeBackup {
             content = files.backUp(data, draft);
         } catch (IOException failure) {
             if (files.hasData(data)) {
-                throw unsaved(backup, failure);
+                onUnsaved(data, backup, failure);
+            } else {
+                // Opening the log reports the damage, or copies the log from another member.
+                log.warn("there is no durable data that can be saved for a downgrade: {}", failure.getMessage());
             }
-            // Opening the log reports the damage, or copies the log from another member.
-            log.warn("there is no durable data that can be saved for a downgrade: {}", failure.getMessage());
             retire(backup);
             return;
         }

@@ -47,15 +47,16 @@ public final class UpgradeSnapshot {
         if (Files.exists(snapshot) && !(last.isEmpty() && Files.exists(copy))) {
             try {
                 copy(snapshot, copy);
+                log.info(
+                        "{} was written by another version of Roster; for a downgrade, saved it to {}", snapshot, copy);
             } catch (IOException failure) {
-                throw UpgradeBackup.unsaved(copy, failure);
+                UpgradeBackup.onUnsaved(data, copy, failure);
             }
-            log.info("{} was written by another version of Roster; for a downgrade, saved it to {}", snapshot, copy);
         }
         takeOver(data, version);
     }
 
-    /** The copy is safe by now, so a full disk does not prevent the start. */
+    /** The copy is settled by now, so a full disk does not prevent the start. */
     private static void takeOver(Path data, String version) {
         try {
             SnapshotJournal journal = new SnapshotFile(data).journal();

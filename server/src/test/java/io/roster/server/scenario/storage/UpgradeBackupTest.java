@@ -100,6 +100,21 @@ class UpgradeBackupTest {
     }
 
     @Test
+    void anOperatorCanWaiveTheBackupForOneUpgrade() throws Exception {
+        register(1);
+        Files.writeString(data.resolve("before-upgrade.backup"), "of the upgrade before");
+        Files.writeString(data.resolve("durable/opened-by"), "0.0.1");
+        Files.createDirectories(data.resolve("before-upgrade.backup.new/entry"));
+        Files.createFile(data.resolve("before-upgrade.skip"));
+
+        register(2);
+
+        assertThat(data.resolve("before-upgrade.backup")).doesNotExist();
+        Files.writeString(data.resolve("durable/opened-by"), "0.0.2");
+        assertThatThrownBy(() -> register(3)).hasMessageContainingAll("touch", "before-upgrade.skip");
+    }
+
+    @Test
     void anUpgradeThatCannotCopyTheRegistrySnapshotDoesNotStart() throws IOException {
         Files.writeString(data.resolve("registry.snapshot"), "released");
         Files.writeString(data.resolve("registry.opened-by"), "0.0.1");
