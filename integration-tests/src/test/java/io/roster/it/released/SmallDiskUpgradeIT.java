@@ -14,8 +14,10 @@ import io.roster.it.fixture.server.DiskImage;
 import io.roster.it.fixture.server.RosterProcess;
 import io.roster.it.fixture.server.ServerProgram;
 import io.roster.it.reference.Api;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -71,6 +73,12 @@ class SmallDiskUpgradeIT {
         api.call("Config/Rollback", "{" + key("prod", name) + ", toRevision: " + revision + "}");
     }
 
+    private String contentOf(String name) {
+        return api.call("Config/Get", "{" + key("prod", name) + "}")
+                .path("content")
+                .asText();
+    }
+
     private long publishFirst(String name) {
         return api.call("Config/Publish", "{" + key("prod", name) + ", content: 'first'}")
                 .findPath("revision")
@@ -84,17 +92,7 @@ class SmallDiskUpgradeIT {
             first = publishFirst("orders");
             IntStream.range(0, 9).forEach(i -> publish("prod", "orders", "v" + i, 20_000));
             assertThatThrownBy(() -> publishAndDelete(0, 200)).hasMessageContaining("is full");
-            previous.stop();
-        }
-        try (RosterProcess stopped = RosterProcess.launchOn(port, DiskImage.ENVIRONMENT)) {
-            assertThat(stopped.exitCode()).isOne();
-            assertThat(stopped.output()).anyMatch(line -> line.matches(".*before it changed the data.*touch .*skip.*"));
-        }
-        try (RosterProcess previous = launchReleased("0.7")) {
-            assertThat(api.call("Config/Get", "{" + key("prod", "orders") + "}")
-                            .path("content")
-                            .asText())
-                    .startsWith("v8");
+            // Whether the backup fits depends on how much of its log that release deletes before it exits.
             Files.createFile(previous.data().resolve("before-upgrade.skip"));
             previous.stop();
         }
@@ -105,6 +103,36 @@ class SmallDiskUpgradeIT {
 
             assertRestorable("orders", first);
             server.awaitLine(line -> line.matches(".*namespace test: \\d+ deleted configurations.*"));
+            Files.delete(DiskImage.file(server));
+        }
+    }
+
+    @Test
+    void withoutRoomForItsBackupAnUpgradeStopsUntilTheOperatorWaivesIt() throws Exception {
+        try (RosterProcess previous = startReleased(ServerProgram.PREVIOUS_RELEASE)) {
+            IntStream.range(0, 30).forEach(i -> publish("prod", "c" + i, "v" + i, 1_000_000));
+            previous.stop();
+        }
+        // A new run has finished the files of the last one, so stopping it frees nothing.
+        try (RosterProcess previous = launchReleased(ServerProgram.PREVIOUS_RELEASE)) {
+            try (FileChannel filler = FileChannel.open(previous.fillDisk(), StandardOpenOption.WRITE)) {
+                filler.truncate(filler.size() - 12_000_000);
+            }
+            previous.stop();
+        }
+
+        try (RosterProcess stopped = RosterProcess.launchOn(port, DiskImage.ENVIRONMENT)) {
+            assertThat(stopped.exitCode()).isOne();
+            assertThat(stopped.output()).anyMatch(line -> line.matches(".*before it changed the data.*touch .*skip.*"));
+        }
+        try (RosterProcess previous = launchReleased(ServerProgram.PREVIOUS_RELEASE)) {
+            assertThat(contentOf("c29")).startsWith("v29");
+            Files.createFile(previous.data().resolve("before-upgrade.skip"));
+            previous.stop();
+        }
+        try (RosterProcess server = RosterProcess.startOn(port, DiskImage.ENVIRONMENT)) {
+            assertThat(contentOf("c29")).startsWith("v29");
+            assertThat(server.data().resolve("before-upgrade.backup")).doesNotExist();
             Files.delete(DiskImage.file(server));
         }
     }
