@@ -14,10 +14,8 @@ import io.roster.it.fixture.server.DiskImage;
 import io.roster.it.fixture.server.RosterProcess;
 import io.roster.it.fixture.server.ServerProgram;
 import io.roster.it.reference.Api;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,18 +38,13 @@ class SmallDiskUpgradeIT {
     }
 
     private RosterProcess startReleased(String release) {
-        return launchReleased(release).openLog();
-    }
-
-    /** It writes nothing, so it also works with a full disk. */
-    private RosterProcess launchReleased(String release) {
         Path jar = ProgramHome.PROGRAMS
                 .resolve("released-servers/" + release + ".jar")
                 .toAbsolutePath();
         TestTools.assumeFile(jar);
         Map<String, String> environment = new HashMap<>(DiskImage.ENVIRONMENT);
         environment.put(RosterProcess.SERVER_JAR, jar.toString());
-        return RosterProcess.startOn(port, environment);
+        return RosterProcess.startOn(port, environment).openLog();
     }
 
     private static String key(String namespace, String name) {
@@ -112,24 +105,15 @@ class SmallDiskUpgradeIT {
         try (RosterProcess previous = startReleased(ServerProgram.PREVIOUS_RELEASE)) {
             IntStream.range(0, 30).forEach(i -> publish("prod", "c" + i, "v" + i, 1_000_000));
             previous.stop();
-        }
-        // A new run has finished the files of the last one, so stopping it frees nothing.
-        try (RosterProcess previous = launchReleased(ServerProgram.PREVIOUS_RELEASE)) {
-            try (FileChannel filler = FileChannel.open(previous.fillDisk(), StandardOpenOption.WRITE)) {
-                filler.truncate(filler.size() - 12_000_000);
-            }
-            previous.stop();
+            DiskImage.change(previous, "cat /dev/zero >filler 2>/dev/null || truncate --size=-12M filler");
         }
 
         try (RosterProcess stopped = RosterProcess.launchOn(port, DiskImage.ENVIRONMENT)) {
             assertThat(stopped.exitCode()).isOne();
             assertThat(stopped.output()).anyMatch(line -> line.matches(".*before it changed the data.*touch .*skip.*"));
+            DiskImage.change(stopped, "touch before-upgrade.skip");
         }
-        try (RosterProcess previous = launchReleased(ServerProgram.PREVIOUS_RELEASE)) {
-            assertThat(contentOf("c29")).startsWith("v29");
-            Files.createFile(previous.data().resolve("before-upgrade.skip"));
-            previous.stop();
-        }
+
         try (RosterProcess server = RosterProcess.startOn(port, DiskImage.ENVIRONMENT)) {
             assertThat(contentOf("c29")).startsWith("v29");
             assertThat(server.data().resolve("before-upgrade.backup")).doesNotExist();
