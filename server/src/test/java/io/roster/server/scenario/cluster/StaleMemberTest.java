@@ -42,6 +42,8 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 class StaleMemberTest extends Sites {
 
+    private static final String JAVA = "Nacos-Java-Client:v2.5.1";
+
     private static final String NOT_CURRENT = "may lack the latest changes";
     private static final Map<Setting, Object> SETTINGS = Map.of(Setting.LEAVE_GRACE, 0);
 
@@ -85,9 +87,10 @@ class StaleMemberTest extends Sites {
         other.close();
         Site stale = opened(member(ports.get(2), ports, SETTINGS));
 
-        NacosPeer listener = returnedClient(stale, "");
+        returnTwice(stale, List.of("", JAVA));
+        NacosPeer listener = nacosClient(stale, "");
         listenersKeepWhatTheyHave(stale, listener);
-        NacosPeer java = returnedClient(stale, "Nacos-Java-Client:v2.5.1");
+        NacosPeer java = nacosClient(stale, JAVA);
         // A notification could overtake a confirmation.
         assertThat(listenToTwo(java)).contains("\"success\":false", "repeat the request");
         readsSayThatTheyMayBeStale(stale);
@@ -122,12 +125,18 @@ class StaleMemberTest extends Sites {
                 .isEqualTo(new Result(0, "limit: 999", ""));
     }
 
-    /** A client that the member has asked to move, and that knows no other address. */
-    private NacosPeer returnedClient(Site stale, String version) throws Exception {
-        NacosPeer asked = nacosClient(stale, version);
-        eventually(() -> assertThat(asked.pushes().unread()).isNotEmpty());
-        asked.awaitPush("ConnectResetRequest");
-        return nacosClient(stale, version);
+    /** Clients that know no other address come back after each request to move. Their next connections stay. */
+    private void returnTwice(Site stale, List<String> versions) throws Exception {
+        for (int request = 0; request < 2; request++) {
+            List<NacosPeer> clients = new ArrayList<>();
+            for (String version : versions) {
+                clients.add(nacosClient(stale, version));
+            }
+            for (NacosPeer asked : clients) {
+                eventually(() -> assertThat(asked.pushes().unread()).isNotEmpty());
+                asked.awaitPush("ConnectResetRequest");
+            }
+        }
     }
 
     private NacosPeer nacosClient(Site member, String version) throws Exception {

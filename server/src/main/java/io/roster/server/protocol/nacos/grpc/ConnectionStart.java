@@ -23,7 +23,6 @@ final class ConnectionStart {
     private long firstReadMs = Long.MAX_VALUE;
     private String firstAddress = "";
     private boolean hasEnded;
-    private long streamEndMs = Long.MAX_VALUE;
 
     ConnectionStart(String host, @Nullable Integer handshake, long atMs) {
         this.host = host;
@@ -65,15 +64,6 @@ final class ConnectionStart {
 
     synchronized void end() {
         hasEnded = true;
-    }
-
-    synchronized void onStreamEnded(long nowMs) {
-        end();
-        streamEndMs = Math.min(streamEndMs, nowMs);
-    }
-
-    synchronized boolean hasStreamEndedBy(long atMs) {
-        return streamEndMs <= atMs;
     }
 
     /** Whether it may be the next connection of a client on the same host. */

@@ -336,7 +336,7 @@ final class NacosSession implements OutboundStream {
         if (!isReplaced && logins.mayHaveLoggedIn(parts.access().anonymous(), nowMs)) {
             askToReconnect(null, leavingMs(), "it must repeat its anonymous requests with its login");
         }
-        redirectOnce(nowMs);
+        redirect(nowMs);
         if (!out.isReady()) {
             fanout.slowConsumers().add(this);
         }
@@ -352,14 +352,12 @@ final class NacosSession implements OutboundStream {
      * The client tries the next address of its list, and comes back if no other member responds. A new connection gets
      * some time first, because a slow move can fail the calls with which an application starts.
      */
-    private void redirectOnce(long nowMs) {
+    private void redirect(long nowMs) {
         String reason = parts.clients().situation().redirectReason();
         if (reason.isEmpty()) {
             history = RedirectedClients.History.NOT_ASKED;
         } else if (history != null && !isReplaced && start.ageMs(nowMs) >= RECONNECT_MS) {
-            // A Java client opens its next connection before it closes this one.
-            long returnMs = isJavaClient() ? 0 : RECONNECT_MS;
-            if (shared.redirected().tryAsk(start, history, returnMs)) {
+            if (shared.redirected().tryAsk(start, history)) {
                 askToReconnect(null, leavingMs(), reason);
             }
             history = null;
@@ -456,7 +454,7 @@ final class NacosSession implements OutboundStream {
     void end(CloseReason reason, String message) {
         move.onStreamEnded();
         connection.close(this);
-        start.onStreamEnded(loop.nowMs());
+        start.end();
         GracePeriods grace = parts.clients().gracePeriods();
         if (isReplaced) {
             grace.onStreamReplaced(client, loop, REDO_MS, message);

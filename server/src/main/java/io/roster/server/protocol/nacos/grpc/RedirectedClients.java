@@ -9,15 +9,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Recognizes the clients that return after this member has asked them to try another one, so that it does not ask them
- * again. A Nacos client sends nothing that identifies it across connections. So a new connection continues an earlier
- * one with the same host, version and labels:
+ * Recognizes the clients that return after this member has asked them to try another one. Each is asked a second time,
+ * because a load balancer may have sent it back before its health check failed. If it returns again, it stays.
  *
- * <ul>
- *   <li>If it begins while that client is still leaving, the client has found no other member, and stays.
- *   <li>If it begins later, the client comes from another member that has asked it too, or it is a new process. It is
- *       asked a second time, and stays if it returns again. The same holds if a similar client has found another member.
- * </ul>
+ * <p>A Nacos client sends nothing that identifies it across connections. So a new connection continues an earlier one
+ * with the same host, version and labels.
  *
  * <p>Thread: any; the monitor guards the table.
  */
@@ -41,55 +37,33 @@ final class RedirectedClients {
     /** What is known of a client when it connects. */
     enum History {
         NOT_ASKED,
-        RETURNED_AT_ONCE,
-        RETURNED_LATER,
+        ASKED_ONCE,
         ASKED_TWICE
     }
 
-    /** A client that was asked to move. It counts as leaving until {@code returnMs} after the end of its stream. */
-    private record Departure(ConnectionStart connection, long returnMs, boolean isSecond) {
-
-        History historyAt(long nowMs) {
-            if (isSecond) {
-                return History.ASKED_TWICE;
-            }
-            return isLeaving(nowMs) ? History.RETURNED_AT_ONCE : History.RETURNED_LATER;
-        }
-
-        boolean isLeaving(long nowMs) {
-            return !connection.hasStreamEndedBy(nowMs - returnMs);
-        }
-    }
+    /** A client that was asked to move. */
+    private record Departure(ConnectionStart connection, boolean isSecond) {}
 
     /** A client has sent its handshake. */
     synchronized History onHandshake(ConnectionStart connection) {
-        long nowMs = loop.nowMs();
         List<Departure> similar = departures.get(connection.kind());
-        Departure former = similar.stream()
-                .min(Comparator.comparing((Departure each) -> !each.isLeaving(nowMs))
-                        .thenComparing(Departure::isSecond))
-                .orElse(null);
+        Departure former =
+                similar.stream().min(Comparator.comparing(Departure::isSecond)).orElse(null);
         if (former == null) {
             return History.NOT_ASKED;
         }
         similar.remove(former);
-        return former.historyAt(nowMs);
+        return former.isSecond() ? History.ASKED_TWICE : History.ASKED_ONCE;
     }
 
-    /**
-     * Decides whether a client is asked to move, and remembers it if so.
-     *
-     * @param returnMs how long after the end of its stream the client's next connection can begin
-     */
-    synchronized boolean tryAsk(ConnectionStart connection, History history, long returnMs) {
-        List<Departure> similar = departures.get(connection.kind());
-        boolean hasNoOtherMember =
-                history == History.RETURNED_AT_ONCE && similar.stream().allMatch(each -> each.isLeaving(loop.nowMs()));
-        if (hasNoOtherMember || history == History.ASKED_TWICE) {
+    /** Decides whether a client is asked to move, and remembers it if so. */
+    synchronized boolean tryAsk(ConnectionStart connection, History history) {
+        if (history == History.ASKED_TWICE) {
             return false;
         }
+        List<Departure> similar = departures.get(connection.kind());
         if (similar.size() < MAX_SIMILAR) {
-            Departure departure = new Departure(connection, returnMs, history != History.NOT_ASKED);
+            Departure departure = new Departure(connection, history == History.ASKED_ONCE);
             similar.add(departure);
             loop.after(REMEMBERED_MS, () -> forget(departure));
         }

@@ -39,7 +39,7 @@ class RedirectTest {
 
     @ParameterizedTest
     @ValueSource(strings = {JAVA, GO, "Nacos-Python-Client:v3.2.0", "Nacos-Rust-Client:0.8.0", ""})
-    void anIsolatedMemberAsksAClientOnceAndServesItIfItReturns(String version) {
+    void anIsolatedMemberAsksAClientTwiceAndServesItIfItReturnsAgain(String version) {
         isolate(true);
         NacosWireServer.Client client = provider(version);
         pass(9, client);
@@ -48,7 +48,11 @@ class RedirectTest {
         pass(2, client);
 
         assertAskedWithoutAnAddress(client);
-        NacosWireServer.Client returned = reconnect(client, version);
+        // A load balancer may send it back before it has noticed the fault.
+        NacosWireServer.Client sentBack = reconnect(client, version);
+        pass(8, sentBack);
+        assertAskedWithoutAnAddress(sentBack);
+        NacosWireServer.Client returned = reconnect(sentBack, version);
         long revision = server.node.revision("orders");
         pass(300, returned);
         assertThat(returned.received()).isEmpty();
@@ -71,7 +75,9 @@ class RedirectTest {
     @Test
     void aClientThatHasStayedIsAskedAgainInTheNextFault() {
         isolate(true);
-        NacosWireServer.Client returned = reconnect(askedProvider(), JAVA);
+        NacosWireServer.Client sentBack = reconnect(askedProvider(), JAVA);
+        pass(8, sentBack);
+        NacosWireServer.Client returned = reconnect(sentBack, JAVA);
         pass(30, returned);
         isolate(false);
         pass(2, returned);
