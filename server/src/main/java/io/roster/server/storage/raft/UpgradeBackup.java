@@ -80,7 +80,8 @@ public final class UpgradeBackup {
             throw new IOException(
                     "the upgrade has stopped before it changed the data, because " + problem
                             + ". Make room for a copy of the data, or start the former version. To go on without this"
-                            + " file, write a backup to another disk with roster backup, and run: touch "
+                            + " file, write a backup to another disk with the former version's roster backup,"
+                            + " and run: touch "
                             + Shell.quoted(data.resolve(WAIVER).toString()),
                     failure);
         }

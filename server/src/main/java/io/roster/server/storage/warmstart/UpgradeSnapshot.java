@@ -51,6 +51,8 @@ public final class UpgradeSnapshot {
                         "{} was written by another version of Roster; for a downgrade, saved it to {}", snapshot, copy);
             } catch (IOException failure) {
                 UpgradeBackup.onUnsaved(data, copy, failure);
+                // A downgrade would take the copy of an earlier upgrade for that of this one.
+                Files.deleteIfExists(copy);
             }
         }
         takeOver(data, version);

@@ -129,6 +129,20 @@ class UpgradeBackupTest {
         assertThat(data.resolve("registry.opened-by")).hasContent("0.0.1");
     }
 
+    @Test
+    void aWaivedUpgradeLeavesNoCopyOfAnEarlierRegistrySnapshot() throws IOException {
+        Files.writeString(data.resolve("registry.snapshot"), "released");
+        Files.writeString(data.resolve("registry.opened-by"), "0.0.2");
+        Path copy = Files.writeString(data.resolve("registry.before-upgrade"), "of 0.0.1");
+        Files.createDirectories(data.resolve("registry.before-upgrade.tmp/entry"));
+        Files.createFile(data.resolve("before-upgrade.skip"));
+
+        UpgradeSnapshot.keep(data, "0.0.3");
+
+        assertThat(copy).doesNotExist();
+        assertThat(data.resolve("registry.snapshot")).hasContent("released");
+    }
+
     private Map<Path, String> files() throws IOException {
         Map<Path, String> contents = new HashMap<>();
         try (Stream<Path> all = Files.walk(data)) {
