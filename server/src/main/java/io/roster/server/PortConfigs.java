@@ -37,7 +37,7 @@ record PortConfigs(PortConfig main, PortConfig grpc, ResourceLimits resources, C
         ClientLimits clients = new ClientLimits(
                 List.of(grpc.limits(), main.limits()),
                 unread,
-                config.listeningMemory(),
+                config.listeningMemory(base.node().registry().budgets().heap()),
                 base.streams(),
                 plainText::hosts);
         return new PortConfigs(main, grpc, limits, clients);

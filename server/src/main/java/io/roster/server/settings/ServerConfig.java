@@ -3,6 +3,7 @@
 package io.roster.server.settings;
 
 import com.google.common.base.Splitter;
+import com.google.common.math.LongMath;
 import io.roster.server.client.EvictionRule;
 import io.roster.server.client.EvictionRule.Cause;
 import io.roster.server.client.PrincipalQuota;
@@ -45,6 +46,9 @@ public final class ServerConfig {
 
     /** How long clients have to reconnect after a process pause. */
     private static final long PAUSE_GRACE_MS = 10_000;
+
+    /** The heap of a server without clients. */
+    private static final long IDLE_BYTES = 32L << 20;
 
     private final SettingValues values;
     private final TlsSettings tls;
@@ -105,7 +109,15 @@ public final class ServerConfig {
         long all = values.number(Setting.MAX_REGISTRY_BYTES);
         long registry = all > 0 ? all : heapBytes / 10 * 4;
         long client = values.number(Setting.REGISTRY_BYTES_PER_CLIENT);
-        return new MemoryLimits(registry, client > 0 ? client : registry / 4);
+        // An operator who raises a limit of one part wants that much more in all.
+        long raised = LongMath.saturatedAdd(
+                Math.max(0, registry - heapBytes / 10 * 4),
+                Math.max(0, values.number(Setting.MAX_HELD_BYTES) - heapBytes / 5));
+        return new MemoryLimits(
+                registry,
+                client > 0 ? client : registry / 4,
+                LongMath.saturatedAdd(Math.max(heapBytes / 2, (heapBytes - IDLE_BYTES) / 10 * 8), raised),
+                values.text(Setting.USERS).isEmpty() ? 1 : Math.max(Budget.MOST, values.share(Setting.PRINCIPAL_SHARE)));
     }
 
     private long heldBytes() {
@@ -133,8 +145,8 @@ public final class ServerConfig {
     }
 
     /** The limits for the memory of what clients listen to; nothing is counted yet. */
-    public Budget listeningMemory() {
-        return new Budget(
+    public Budget listeningMemory(Budget heap) {
+        return heap.part(
                 "bytes of names that clients listen to",
                 heldBytes() / 2,
                 values.share(Setting.PRINCIPAL_SHARE),
@@ -401,12 +413,9 @@ public final class ServerConfig {
     private PrincipalQuota principalQuota() {
         double share = values.share(Setting.PRINCIPAL_SHARE);
         return new PrincipalQuota(
-                share,
                 part(share, values.count(Setting.MAX_CLIENTS)),
                 part(share, limits.instances()),
                 part(share, limits.memory().registryBytes()),
-                part(share, limits.services()),
-                part(share, Math.min(limits.services(), limits.memory().registryBytes() / 1_000) / 4),
                 10L * values.count(Setting.REQUESTS_PER_SECOND));
     }
 

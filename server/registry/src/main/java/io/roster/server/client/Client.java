@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
+import io.roster.server.core.model.Budget;
 import io.roster.server.text.Text;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,9 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
      * A client with more registrations is assumed to register for other applications, so it takes no name from them.
      */
     private static final int MAX_OWN = 1_000;
+
+    /** The memory of a client with its entries in the server's tables, without its description; by estimate. */
+    private static final long BYTES = 200;
 
     private final String id;
 
@@ -46,6 +50,11 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
     private volatile long lastActiveMs;
     private volatile int subscriptions;
     private volatile int implicitSubscriptions;
+
+    /** The memory of the client itself while the {@link ClientManager} knows it; otherwise 0. */
+    private long ownBytes;
+
+    private long subscriptionBytes;
 
     Client(String id, ClientInfo info, long nowMs) {
         this.id = id;
@@ -242,12 +251,27 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         if (former != null) {
             former.addRegistrations(-registrationCount, -registrationBytes);
             former.addSubscriptions(-subscriptions);
-            former.addImplicitSubscriptions(-implicitSubscriptions);
+            former.addHeldBytes(-ownBytes - subscriptionBytes);
         }
         newUsage.addRegistrations(registrationCount, registrationBytes);
         newUsage.addSubscriptions(subscriptions);
-        newUsage.addImplicitSubscriptions(implicitSubscriptions);
+        newUsage.addHeldBytes(ownBytes + subscriptionBytes);
         usage = newUsage;
+    }
+
+    /** The memory of a client with this description, without registrations and subscriptions; by estimate. */
+    static long bytes(ClientInfo info) {
+        return BYTES + Budget.bytes(info.app(), info.sdk()) + (info.labels().isEmpty() ? 0 : Budget.bytes(info.labels()));
+    }
+
+    /** Charges the client's principal for the client itself, with its present description, unless it has ended. */
+    final synchronized void updateOwnBytes() {
+        long next = closed ? 0 : bytes(info);
+        PrincipalUsage ofPrincipal = usage;
+        if (ofPrincipal != null) {
+            ofPrincipal.addHeldBytes(next - ownBytes);
+        }
+        ownBytes = next;
     }
 
     /** All registrations, as a copy in no order. */
@@ -272,21 +296,19 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
         return subscriptions + implicitSubscriptions;
     }
 
-    /** Adds to the subscription count of the client and its principal. A negative number subtracts. */
-    public final synchronized void addSubscriptions(int more) {
-        subscriptions += more;
+    /**
+     * Counts subscriptions and their memory for the client and its principal. Negative numbers subtract.
+     *
+     * @param implicit those that the client library has made on its own
+     */
+    public final synchronized void addSubscriptions(int explicit, int implicit, long bytes) {
+        subscriptions += explicit;
+        implicitSubscriptions += implicit;
+        subscriptionBytes += bytes;
         PrincipalUsage ofPrincipal = usage;
         if (ofPrincipal != null) {
-            ofPrincipal.addSubscriptions(more);
-        }
-    }
-
-    /** The same for subscriptions that the client library has made on its own. */
-    public final synchronized void addImplicitSubscriptions(int more) {
-        implicitSubscriptions += more;
-        PrincipalUsage ofPrincipal = usage;
-        if (ofPrincipal != null) {
-            ofPrincipal.addImplicitSubscriptions(more);
+            ofPrincipal.addSubscriptions(explicit);
+            ofPrincipal.addHeldBytes(bytes);
         }
     }
 

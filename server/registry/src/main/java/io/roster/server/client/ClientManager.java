@@ -128,22 +128,24 @@ public final class ClientManager {
 
     /**
      * Creates the RESOURCE_EXHAUSTED error for a rejected client. It names the limit that was reached: the principal's
-     * quota or {@code max-clients}.
+     * quota, {@code max-clients} or the memory.
      *
      * @param principal the name of the client's principal, or empty
      */
     public RegistryException tooMany(String principal) {
         PrincipalUsage usage = usages.of(principal);
-        return usage.clients() >= usage.quota().clients()
-                ? RegistryException.exhausted(
-                        "clients of " + principal, usage.quota().clients(), "raise principal-share")
-                : RegistryException.exhausted("max-clients", maxClients, "raise the limit");
+        if (usage.clients() >= usage.quota().clients()) {
+            return RegistryException.exhausted("clients of " + principal, usage.quota().clients(), "raise principal-share");
+        }
+        return count() >= maxClients
+                ? RegistryException.exhausted("max-clients", maxClients, "raise the limit")
+                : usages.heap().rejection(principal);
     }
 
     /** Adds a client; false if there are too many, or one with this id. */
     private boolean add(ConnectionBasedClient client) {
         PrincipalUsage usage = usages.of(client.info().principal());
-        return !isFull() && usage.addClient() && addCounted(client, usage);
+        return hasRoomFor(client.info()) && usage.addClient() && addCounted(client, usage);
     }
 
     /** Adds a client from the registry snapshot, ignoring the limits. Returns false if its ID is in use. */
@@ -159,6 +161,7 @@ public final class ClientManager {
             return false;
         }
         client.usage(usage);
+        client.updateOwnBytes();
         if (client.session() != null) {
             sessions.put(client.session(), client);
         }
@@ -192,13 +195,14 @@ public final class ClientManager {
             PrincipalUsage usage = usages.of(info.principal());
             if (!isLimited) {
                 usage.countClient();
-            } else if (isFull() || !usage.addClient()) {
+            } else if (!hasRoomFor(info) || !usage.addClient()) {
                 return null;
             }
             IpPortBasedClient created = new IpPortBasedClient(id, info, nowMs);
             created.usage(usage);
             present = clients.putIfAbsent(id, created);
             if (present == null) {
+                created.updateOwnBytes();
                 connects.increment();
                 return created;
             }
@@ -235,8 +239,8 @@ public final class ClientManager {
         }
     }
 
-    private boolean isFull() {
-        return count() >= maxClients;
+    private boolean hasRoomFor(ClientInfo info) {
+        return count() < maxClients && usages.heap().fits(info.principal(), Client.bytes(info));
     }
 
     /** What the clients of each principal use. */
@@ -293,6 +297,7 @@ public final class ClientManager {
             return null;
         }
         usages.identify(client, info.principal());
+        client.updateOwnBytes();
         connects.increment();
         log.info(ClientNetwork.logMarker(info.address()), "client {} reconnected from {}", client.id(), info.address());
         return client;
@@ -393,6 +398,7 @@ public final class ClientManager {
     }
 
     private static void forget(Client client) {
+        client.updateOwnBytes();
         PrincipalUsage usage = client.usage();
         if (usage != null) {
             usage.removeClient();

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
+import io.roster.server.core.model.RegistryBudgets;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 
 /** What the clients of one principal (a user, token or certificate) use together, and their quota. Thread: any. */
 public final class PrincipalUsage {
@@ -13,23 +13,20 @@ public final class PrincipalUsage {
 
     private final String principal;
     private final PrincipalQuota quota;
+    private final RegistryBudgets budgets;
     private final AtomicLong clients = new AtomicLong();
     private final AtomicLong registrations = new AtomicLong();
     private final AtomicLong registrationBytes = new AtomicLong();
     private final AtomicLong subscriptions = new AtomicLong();
-    private final AtomicLong implicitSubscriptions = new AtomicLong();
     private final AtomicLong awaitedServices = new AtomicLong();
 
     /** The time at which the counted requests are within the quota again; see {@link #requestDelayNanos}. */
     private final AtomicLong requestsUntil = new AtomicLong(Long.MIN_VALUE);
 
-    /** The registrations of all principals with a quota. */
-    private final LongAdder bytesOfAll;
-
-    PrincipalUsage(String principal, PrincipalQuota quota, LongAdder bytesOfAll) {
-        this.bytesOfAll = bytesOfAll;
+    PrincipalUsage(String principal, PrincipalQuota quota, RegistryBudgets budgets) {
         this.principal = principal;
         this.quota = quota;
+        this.budgets = budgets;
     }
 
     /** The name of the principal; empty if authentication is off. */
@@ -53,18 +50,8 @@ public final class PrincipalUsage {
         return registrationBytes.get();
     }
 
-    /** The memory of the registrations of all other principals. */
-    public long registrationBytesOfOthers() {
-        return Math.max(0, bytesOfAll.sum() - registrationBytes());
-    }
-
     public long subscriptions() {
         return subscriptions.get();
-    }
-
-    /** Those that client libraries have made on their own. They are not among {@link #subscriptions}. */
-    public long implicitSubscriptions() {
-        return implicitSubscriptions.get();
     }
 
     /** Services that do not exist and that its clients were the first to subscribe to. */
@@ -97,15 +84,16 @@ public final class PrincipalUsage {
     void addRegistrations(long more, long bytes) {
         registrations.addAndGet(more);
         registrationBytes.addAndGet(bytes);
-        bytesOfAll.add(bytes);
+        budgets.charge(principal, more, bytes);
     }
 
     void addSubscriptions(long more) {
         subscriptions.addAndGet(more);
     }
 
-    void addImplicitSubscriptions(long more) {
-        implicitSubscriptions.addAndGet(more);
+    /** Counts the memory of clients and their subscriptions. */
+    void addHeldBytes(long more) {
+        budgets.heap().count(principal, more);
     }
 
     /** Counts a request; false if the principal exceeds its quota, and then the request is not counted. */

@@ -2,13 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.client;
 
+import io.roster.server.core.model.Budget;
+import io.roster.server.core.model.RegistryBudgets;
 import io.roster.server.outcome.RegistryException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.LongAdder;
 
 /** The usage of each principal. The users file bounds their number. Thread: any. */
 public final class PrincipalUsages {
@@ -16,12 +17,19 @@ public final class PrincipalUsages {
     private static final long RETRY_AFTER_MS = 1_000;
 
     private final ConcurrentMap<String, PrincipalUsage> byPrincipal = new ConcurrentHashMap<>();
-    private final PrincipalUsage withoutPrincipal = new PrincipalUsage("", PrincipalQuota.NONE, new LongAdder());
-    private final LongAdder registrationBytes = new LongAdder();
+    private final PrincipalUsage withoutPrincipal;
     private final PrincipalQuota quota;
+    private final RegistryBudgets budgets;
 
-    public PrincipalUsages(PrincipalQuota quota) {
+    public PrincipalUsages(PrincipalQuota quota, RegistryBudgets budgets) {
         this.quota = quota;
+        this.budgets = budgets;
+        this.withoutPrincipal = new PrincipalUsage("", PrincipalQuota.NONE, budgets);
+    }
+
+    /** The budget that clients count toward. */
+    Budget heap() {
+        return budgets.heap();
     }
 
     /**
@@ -32,7 +40,7 @@ public final class PrincipalUsages {
     PrincipalUsage of(String principal) {
         return principal.isEmpty()
                 ? withoutPrincipal
-                : byPrincipal.computeIfAbsent(principal, name -> new PrincipalUsage(name, quota, registrationBytes));
+                : byPrincipal.computeIfAbsent(principal, name -> new PrincipalUsage(name, quota, budgets));
     }
 
     /**
@@ -57,13 +65,13 @@ public final class PrincipalUsages {
     /**
      * The principals that use most memory.
      *
-     * @param otherBytes the memory that principals use besides their registrations
+     * @param others principals that may hold memory without having a client
      */
-    public List<PrincipalUsage> largest(int most, Map<String, Long> otherBytes) {
-        otherBytes.keySet().forEach(this::of);
+    public List<PrincipalUsage> largest(int most, Set<String> others) {
+        others.forEach(this::of);
         return byPrincipal.values().stream()
                 .sorted(Comparator.<PrincipalUsage>comparingLong(
-                                usage -> usage.registrationBytes() + otherBytes.getOrDefault(usage.principal(), 0L))
+                                usage -> heap().used(usage.principal()))
                         .thenComparingLong(PrincipalUsage::clients)
                         .reversed())
                 .limit(most)

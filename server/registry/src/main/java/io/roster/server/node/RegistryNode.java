@@ -80,7 +80,7 @@ public final class RegistryNode implements AutoCloseable {
                 this::release,
                 this::onMissing,
                 pauses,
-                new PrincipalUsages(settings.quota()),
+                new PrincipalUsages(settings.quota(), registry.budgets()),
                 loops.get(0)::nowMs);
         fanouts = new Fanouts(registry, loops);
         healthChecks = new AtomicBoolean(settings.isHealthChecked());

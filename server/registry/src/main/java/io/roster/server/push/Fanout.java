@@ -345,23 +345,23 @@ public final class Fanout implements SnapshotListener {
         }
         ServiceFeed feed = feeds.get(service);
         if (feed == null) {
-            feed = new ServiceFeed(registry.snapshot(service));
-            if (isExplicit && !registry.exists(service)) {
-                feed.charge(client.usage());
+            ServiceSnapshot list = registry.snapshot(service);
+            feed = new ServiceFeed(list, new FeedCharges(registry, list.service(), client.principal()));
+            if (isExplicit) {
+                feed.charges.onFirstExplicit(client.usage());
             }
             try {
                 registry.subscribe(service, isExplicit ? this : implicit);
             } catch (RegistryException refusal) {
-                feed.close();
+                feed.charges.onLastExplicit();
                 throw refusal;
             }
-            feeds.put(service, feed);
+            feeds.put(feed.service(), feed);
+            feed.charges.count(1);
         } else {
             feed.checkRoom(view, kind, client);
             if (isExplicit && feed.explicit == 0) {
-                if (!registry.exists(service)) {
-                    feed.charge(client.usage());
-                }
+                feed.charges.onFirstExplicit(client.usage());
                 replaceListener(service, implicit, this);
             }
             push(registry.snapshot(service));
@@ -380,10 +380,11 @@ public final class Fanout implements SnapshotListener {
         subscriptions.decrementAndGet();
         boolean wasLastExplicit = subscription.kind() == SubscriptionKind.EXPLICIT && --feed.explicit == 0;
         if (wasLastExplicit) {
-            feed.close();
+            feed.charges.onLastExplicit();
         }
         if (feed.subscriptions().isEmpty()) {
             feeds.remove(feed.service());
+            feed.charges.count(-1);
             registry.unsubscribe(feed.service(), wasLastExplicit ? this : implicit);
         } else if (wasLastExplicit) {
             replaceListener(feed.service(), this, implicit);

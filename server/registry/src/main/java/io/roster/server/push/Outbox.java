@@ -133,7 +133,7 @@ public final class Outbox {
     }
 
     private SubscriptionState add(ServiceName service, View view, SubscriptionKind kind, long have) {
-        limits.checkRoom(client, service, view, kind);
+        limits.checkRoom(fanout.registry().budgets().heap(), client, service, view, kind);
         ServiceFeed feed = fanout.join(service, view, kind, client);
         // With zones, the revision does not show which instances the subscriber has.
         boolean isKnown = have <= feed.latest().revision() && feed.latest().sameZone() == 0;
@@ -143,7 +143,8 @@ public final class Outbox {
         }
         feed.add(subscription);
         unsubscribe(service, view);
-        subscriptions.put(new Key(service, view), subscription);
+        // With the feed's name, the request's copy of it can be freed.
+        subscriptions.put(new Key(feed.service(), view), subscription);
         limits.count(subscription, 1);
         if (kind == SubscriptionKind.EXPLICIT) {
             fanout.lost().onSubscribed(service, client);

@@ -3,7 +3,6 @@
 package io.roster.server.push;
 
 import io.roster.server.client.Client;
-import io.roster.server.client.PrincipalUsage;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
@@ -39,8 +38,8 @@ final class ServiceFeed {
     /** The partial views; null until there is one. Any thread may read the keys. */
     private volatile @Nullable Map<ViewKey, ViewUse> partialViews;
 
-    /** Who is charged for the service, because it did not exist when it was subscribed to; null if it did. */
-    private @Nullable PrincipalUsage payer;
+    /** Who pays for the feed and its service. */
+    final FeedCharges charges;
 
     /** How many of the subscriptions are explicit. */
     int explicit;
@@ -65,7 +64,8 @@ final class ServiceFeed {
         }
     }
 
-    ServiceFeed(ServiceSnapshot latest) {
+    ServiceFeed(ServiceSnapshot latest, FeedCharges charges) {
+        this.charges = charges;
         this.service = latest.service();
         this.latest = latest;
         this.lossRevision = latest.revision();
@@ -143,32 +143,6 @@ final class ServiceFeed {
         if (Collections.frequency(owners, owner) >= MAX_VIEWS_OF_ONE) {
             throw RegistryException.exhausted(
                     "views of " + service + " from " + owner, MAX_VIEWS_OF_ONE, "subscribe to all clusters");
-        }
-    }
-
-    /**
-     * Charges the service to the principal of its first explicit subscriber, since it does not exist.
-     *
-     * @throws RegistryException RESOURCE_EXHAUSTED if this principal awaits too many services
-     */
-    void charge(@Nullable PrincipalUsage usage) {
-        if (usage != null) {
-            if (usage.awaitedServices() >= usage.quota().awaitedServices()) {
-                throw RegistryException.exhausted(
-                        "subscribed services that do not exist, of " + usage.principal(),
-                        usage.quota().awaitedServices(),
-                        "raise max-registry-bytes");
-            }
-            usage.addAwaitedServices(1);
-            payer = usage;
-        }
-    }
-
-    /** The feed has lost its last explicit subscription. */
-    void close() {
-        if (payer != null) {
-            payer.addAwaitedServices(-1);
-            payer = null;
         }
     }
 

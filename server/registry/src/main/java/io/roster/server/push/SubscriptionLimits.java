@@ -3,7 +3,7 @@
 package io.roster.server.push;
 
 import io.roster.server.client.Client;
-import io.roster.server.client.PrincipalUsage;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
@@ -12,13 +12,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the subscriptions of one stream against its own limits and its principal's quota. Implicit subscriptions are
- * counted apart, so that they never cause the rejection of an explicit one. Confined to the stream's loop.
+ * Counts the subscriptions of one stream against its own limits and the memory of its principal. Implicit subscriptions
+ * leave room for explicit ones in both. Confined to the stream's loop.
  */
 final class SubscriptionLimits {
 
     /** Each view costs time with every change of the service. Applications use one or two. */
     private static final int MAX_VIEWS = 16;
+
+    /** The memory of a subscription to a whole list, by estimate. */
+    private static final long BYTES = 250;
+
+    /** Implicit subscriptions leave this part of the memory free. */
+    private static final int EXPLICIT_PART = 8;
 
     private record Views(ServiceName service, SubscriptionKind kind) {}
 
@@ -37,21 +43,12 @@ final class SubscriptionLimits {
      *
      * @throws RegistryException RESOURCE_EXHAUSTED if it may not
      */
-    void checkRoom(Client client, ServiceName service, View view, SubscriptionKind kind) {
+    void checkRoom(Budget heap, Client client, ServiceName service, View view, SubscriptionKind kind) {
         boolean isImplicit = kind == SubscriptionKind.IMPLICIT;
         if (explicit + (isImplicit ? implicit : 0) >= maxSubscriptions) {
             throw RegistryException.exhausted("subscriptions-per-client", maxSubscriptions, "unsubscribe from some");
         }
-        PrincipalUsage usage = client.usage();
-        if (usage != null) {
-            long used = usage.subscriptions() + (isImplicit ? usage.implicitSubscriptions() : 0);
-            if (used >= usage.quota().subscriptions()) {
-                throw RegistryException.exhausted(
-                        "subscriptions of " + usage.principal(),
-                        usage.quota().subscriptions(),
-                        "raise principal-share");
-            }
-        }
+        heap.check(client.principal(), bytes(view) + (isImplicit ? heap.max() / EXPLICIT_PART : 0));
         Map<Views, Integer> counts = partialViews;
         if (!view.isAll() && counts != null && counts.getOrDefault(new Views(service, kind), 0) >= MAX_VIEWS) {
             throw RegistryException.exhausted("views of a service in one stream", MAX_VIEWS, "unsubscribe from some");
@@ -63,10 +60,10 @@ final class SubscriptionLimits {
         Client client = subscription.outbox().client();
         if (subscription.kind() == SubscriptionKind.IMPLICIT) {
             implicit += more;
-            client.addImplicitSubscriptions(more);
+            client.addSubscriptions(0, more, more * bytes(subscription.view()));
         } else {
             explicit += more;
-            client.addSubscriptions(more);
+            client.addSubscriptions(more, 0, more * bytes(subscription.view()));
         }
         if (!subscription.view().isAll()) {
             partialViews = partialViews == null ? new HashMap<>(2) : partialViews;
@@ -75,5 +72,10 @@ final class SubscriptionLimits {
                     more,
                     (a, b) -> a + b == 0 ? null : (Integer) (a + b));
         }
+    }
+
+    private static long bytes(View view) {
+        // A partial view also has entries in the tables of views.
+        return view.isAll() ? BYTES : 2 * BYTES + Budget.bytes(view.clusters().toArray(String[]::new));
     }
 }

@@ -4,18 +4,20 @@ package io.roster.server.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.RegistryBudgets;
 import io.roster.server.loop.ManualLoops;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
 class ClientManagerTest {
@@ -29,7 +31,7 @@ class ClientManagerTest {
             (client, departure) -> released.add(client + " " + departure),
             (client, absence, graceMs, message) -> {},
             new PauseDetector(List.of(), 0),
-            new PrincipalUsages(new PrincipalQuota(1, 2, 100, 100, 100, 100, 1_000)),
+            new PrincipalUsages(new PrincipalQuota(2, 100, 100, 1_000), RegistryBudgets.of(Limits.DEFAULT)),
             () -> 0);
 
     @Test
@@ -43,7 +45,7 @@ class ClientManagerTest {
         assertThat(clients.open(new ConnectionBasedClient("c", INFO, 0))).isTrue();
         clients.close(first, CloseReason.GRACEFUL, "the test closes it");
         assertThat(clients.open(new ConnectionBasedClient("b", auditor, 0))).isTrue();
-        assertThat(clients.usages().largest(10, Map.of()))
+        assertThat(clients.usages().largest(10, Set.of()))
                 .singleElement()
                 .satisfies(usage -> assertThat(usage.clients()).isEqualTo(2));
     }
@@ -56,12 +58,12 @@ class ClientManagerTest {
         client.add(new Claim(), 0);
         clients.usages().identify(client, "auditor");
         clients.usages().identify(client, "developer");
-        assertThat(clients.usages().largest(10, Map.of())).singleElement().satisfies(usage -> {
+        assertThat(clients.usages().largest(10, Set.of())).singleElement().satisfies(usage -> {
             assertThat(usage.principal()).isEqualTo("auditor");
             assertThat(usage.registrations()).isEqualTo(1);
         });
         clients.close(client, CloseReason.GRACEFUL, "the test closes it");
-        assertThat(clients.usages().largest(10, Map.of()))
+        assertThat(clients.usages().largest(10, Set.of()))
                 .extracting(PrincipalUsage::clients)
                 .containsExactly(0L);
     }
@@ -72,7 +74,7 @@ class ClientManagerTest {
         IpPortBasedClient client = Objects.requireNonNull(clients.ipPort("10.0.0.1:80#true", auditor, 0));
         client.add(new Claim(), 0);
         clients.usages().assign(client, "developer");
-        assertThat(clients.usages().largest(10, Map.of()))
+        assertThat(clients.usages().largest(10, Set.of()))
                 .extracting(usage -> usage.principal() + ' ' + usage.clients() + ' ' + usage.registrations())
                 .containsExactlyInAnyOrder("auditor 0 0", "developer 1 1");
     }
@@ -100,7 +102,7 @@ class ClientManagerTest {
         } finally {
             threads.shutdownNow();
         }
-        assertThat(clients.usages().largest(10, Map.of()))
+        assertThat(clients.usages().largest(10, Set.of()))
                 .extracting(PrincipalUsage::clients)
                 .containsExactly(0L);
     }
@@ -108,7 +110,7 @@ class ClientManagerTest {
     @Test
     void requestsOverTheRateOfAPrincipalAreDelayed() {
         PrincipalUsage usage =
-                new PrincipalUsage("auditor", new PrincipalQuota(1, 1, 1, 1, 1, 1, 1_000), new LongAdder());
+                new PrincipalUsage("auditor", new PrincipalQuota(1, 1, 1, 1_000), RegistryBudgets.of(Limits.DEFAULT));
         assertThat(usage.requestDelayNanos(1_000, 0))
                 .as("a burst of one second")
                 .isZero();
@@ -205,7 +207,7 @@ class ClientManagerTest {
                 (client, departure) -> {},
                 (client, absence, graceMs, message) -> {},
                 new PauseDetector(loops.all(), 10_000),
-                new PrincipalUsages(PrincipalQuota.NONE),
+                new PrincipalUsages(PrincipalQuota.NONE, RegistryBudgets.of(Limits.DEFAULT)),
                 loops::nowMs);
         for (int port = 1; port <= 5_000; port++) {
             large.ipPort("10.0.0.1:" + port, INFO, 0);

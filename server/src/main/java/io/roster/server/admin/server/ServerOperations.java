@@ -102,7 +102,7 @@ public final class ServerOperations {
 
     private List<PrincipalUsage> principals() {
         Map<String, Long> heldBytes = limitCounters.heldBytes();
-        return usages.largest(MAX_PRINCIPALS, heldBytes).stream()
+        return usages.largest(MAX_PRINCIPALS, heldBytes.keySet()).stream()
                 .map(usage -> PrincipalUsage.newBuilder()
                         .setName(usage.principal())
                         .setClients(usage.clients())

@@ -66,7 +66,6 @@ public final class DurableCommands {
         this.registry = registry;
         this.quota = quota;
         this.writerQuota = new DurableQuota(store, registry, quota);
-        registry.watchDurableUsage(() -> store.services().usage());
     }
 
     public WriterQuota writerQuota() {

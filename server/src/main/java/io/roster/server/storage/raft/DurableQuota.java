@@ -48,7 +48,7 @@ final class DurableQuota implements WriterQuota {
         Limits limits = registry.limits();
         boolean disables = command instanceof SwapOverride swap
                 && Boolean.FALSE.equals(swap.next().values().enabled());
-        double share = quota.share() * (disables ? TO_DISABLE : 1);
+        double share = (double) quota.registrations() / limits.instances() * (disables ? TO_DISABLE : 1);
         if (more.services() > 0) {
             check("max-services", limits.services(), share, used.services(), all.heldServices() + pending.services());
         }
@@ -98,7 +98,6 @@ final class DurableQuota implements WriterQuota {
                     most,
                     "ask an operator to remove some, or raise --principal-share");
         }
-        quota.checkLeavesRoom(limit, used, max - usedByAll);
     }
 
     private synchronized void release(DurableUsage written) {

@@ -12,8 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param registryBytes all services and registrations together
  * @param clientBytes the registrations of one client
+ * @param heapBytes everything that clients make the server hold; see {@link Budget#ofHeap}
+ * @param share what one account or namespace can use of what the others leave; 1 without authentication
  */
-public record MemoryLimits(long registryBytes, long clientBytes) {
+public record MemoryLimits(long registryBytes, long clientBytes, long heapBytes, double share) {
+
+    /** Limits only the registry. */
+    public MemoryLimits(long registryBytes, long clientBytes) {
+        this(registryBytes, clientBytes, Long.MAX_VALUE, 1);
+    }
 
     /** No limits, for tests. */
     public static final MemoryLimits NONE = new MemoryLimits(Long.MAX_VALUE, Long.MAX_VALUE);

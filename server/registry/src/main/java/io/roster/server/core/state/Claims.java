@@ -4,12 +4,10 @@ package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientRegistration;
-import io.roster.server.client.PrincipalQuota;
 import io.roster.server.client.PrincipalUsage;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.core.command.RegistrationRequest;
 import io.roster.server.core.command.TrafficRecord;
-import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.HeartbeatLimits;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -74,8 +72,7 @@ final class Claims {
         for (RegistrationRequest request : requests) {
             mostBytes += MemoryLimits.of(request.instance());
         }
-        boolean isNearLimit = counters.claims.get() + requests.size() > limits.instances()
-                || counters.bytes.get() + mostBytes > limits.memory().registryBytes();
+        boolean isNearLimit = false;
         for (RegistrationRequest request : requests) {
             Client client = request.client();
             isNearLimit |= client.registrationCount() + requests.size() > limits.instancesPerClient()
@@ -88,14 +85,12 @@ final class Claims {
     }
 
     private boolean isNearQuota(@Nullable PrincipalUsage usage, int more, long bytes) {
-        return usage != null
-                && (usage.registrations() > usage.quota().registrations() - more
-                        || usage.registrationBytes() > usage.quota().registrationBytes() - bytes
-                        || !usage.quota()
-                                .leavesRoom(
-                                        usage.registrations() + more,
-                                        Math.min(freeInstances() - more, freeServices() - 1))
-                        || !usage.quota().leavesRoom(usage.registrationBytes() + bytes, freeBytes() - bytes));
+        String owner = usage == null ? "" : usage.principal();
+        return !counters.budgets.instances().fits(owner, more)
+                || !counters.budgets.bytes().fits(owner, bytes)
+                || (usage != null
+                        && (usage.registrations() > usage.quota().registrations() - more
+                                || usage.registrationBytes() > usage.quota().registrationBytes() - bytes));
     }
 
     /**
@@ -104,10 +99,7 @@ final class Claims {
      * @throws RegistryException RESOURCE_EXHAUSTED if there is no room for so many more instances or bytes
      */
     void checkRoom(int instances, long bytes) {
-        if (instances > 0 && counters.claims.get() + instances > limits.instances()) {
-            throw RegistryException.exhausted("max-instances", limits.instances(), "raise the limit");
-        }
-        checkBytes("max-registry-bytes", limits.memory().registryBytes(), counters.bytes.get(), bytes);
+        counters.budgets.check("", 0, instances, bytes);
     }
 
     /** Counts which of the requests are new registrations; only done when a limit is near. */
@@ -125,7 +117,6 @@ final class Claims {
             newInAll += isNew ? 1 : 0;
             long more = MemoryLimits.of(request.instance()) - (former == null ? 0 : former.bytes());
             bytesInAll += more;
-            checkBytes("max-registry-bytes", limits.memory().registryBytes(), counters.bytes.get(), bytesInAll);
             checkBytes(
                     "registry-bytes-per-client",
                     limits.memory().clientBytes(),
@@ -133,52 +124,13 @@ final class Claims {
                     bytesPerClient.merge(client, more, Long::sum));
             checkQuota(client.usage(), newInAll, bytesInAll);
             // A client may register again what it has, even if a limit was lowered.
-            if (isNew && counters.claims.get() + newInAll > limits.instances()) {
-                throw RegistryException.exhausted("max-instances", limits.instances(), "raise the limit");
-            }
+            counters.budgets.check(client.principal(), 0, newInAll, bytesInAll);
             int added = newPerClient.merge(client, isNew ? 1 : 0, Integer::sum);
             if (isNew && client.registrationCount() + added > limits.instancesPerClient()) {
                 throw RegistryException.exhausted(
                         "instances-per-client", limits.instancesPerClient(), "deregister some, or raise the limit");
             }
-            checkLeavesRoom(client.usage(), service == null, newInAll, bytesInAll);
         }
-    }
-
-    /** It keeps one writer from filling its own quota and that of the durable data, so other accounts do not count. */
-    private void checkLeavesRoom(@Nullable PrincipalUsage usage, boolean isNewService, int more, long bytes) {
-        if (usage == null) {
-            return;
-        }
-        PrincipalQuota quota = usage.quota();
-        DurableUsage durable = counters.durable.get();
-        if (more > 0) {
-            long free = Math.max(freeInstances(), limits.instances() - durable.instances() - usage.registrations());
-            quota.checkLeavesRoom("max-instances", usage.registrations() + more, free - more);
-        }
-        if (bytes > 0) {
-            long free = freeBytes() + usage.registrationBytesOfOthers();
-            quota.checkLeavesRoom("max-registry-bytes", usage.registrationBytes() + bytes, free - bytes);
-        }
-        if (isNewService) {
-            // A service has no owner, but each instance may have created one.
-            long services = Math.min(usage.registrations() + 1, (long) (quota.share() * limits.services()));
-            long free =
-                    Math.max(freeServices() - 1, limits.services() - durable.services() - usage.registrations() - 1);
-            quota.checkLeavesRoom("max-services", services, free);
-        }
-    }
-
-    private long freeInstances() {
-        return limits.instances() - counters.claims.get();
-    }
-
-    private long freeServices() {
-        return limits.services() - counters.services.get();
-    }
-
-    private long freeBytes() {
-        return limits.memory().registryBytes() - counters.bytes.get();
     }
 
     /** All requests of one command belong to one principal. */
@@ -285,8 +237,8 @@ final class Claims {
         claim.state().add(claim);
         setArrival(claim, former);
         eurekaIds.onChanged(claim);
-        counters.claims.addAndGet(1);
-        counters.bytes.addAndGet(bytes);
+        counters.budgets.instances().count("", 1);
+        counters.budgets.bytes().count("", bytes);
         Registration older = claim.older;
         if (older != null) {
             older.onNewer(claim);
@@ -451,8 +403,8 @@ final class Claims {
             }
             long bytes = claim.bytes();
             claim.client().remove(claim, bytes);
-            counters.claims.addAndGet(-1);
-            counters.bytes.addAndGet(-bytes);
+            counters.budgets.instances().count("", -1);
+            counters.budgets.bytes().count("", -bytes);
         }
         return wasThere;
     }

@@ -13,9 +13,9 @@ import io.roster.server.core.command.RemoteChange;
 import io.roster.server.core.listener.ServiceNamesListener;
 import io.roster.server.core.listener.SnapshotListener;
 import io.roster.server.core.model.Drain;
-import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.Limits;
+import io.roster.server.core.model.RegistryBudgets;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
@@ -40,7 +40,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +58,7 @@ public final class Registry {
     private final List<RegistryShard> shards;
     private final List<ServiceNamesListener> namesListeners = new CopyOnWriteArrayList<>();
     private final Limits limits;
-    private final RegistryCounters counters = new RegistryCounters();
+    private final RegistryCounters counters;
     private final NextChange nextChange = new NextChange();
     private final AtomicLong rejected = new AtomicLong();
     private final SliceDigests ownDigests = new SliceDigests();
@@ -79,6 +78,7 @@ public final class Registry {
      */
     public Registry(List<? extends EventLoop> loops, Limits limits, TrafficSettings traffic, long epoch) {
         this.limits = limits;
+        this.counters = new RegistryCounters(RegistryBudgets.of(limits));
         this.traffic = traffic;
         this.epoch = epoch;
         this.clock = new ServerClock(loops.get(0));
@@ -97,6 +97,10 @@ public final class Registry {
                         epoch))
                 .toList();
         this.histories = new Histories(shards, this::shardOf);
+    }
+
+    public RegistryBudgets budgets() {
+        return counters.budgets;
     }
 
     public List<RegistryShard> shards() {
@@ -495,10 +499,5 @@ public final class Registry {
     /** The registry in numbers. */
     public RegistryStats stats() {
         return counters.stats(shards, rejected.get());
-    }
-
-    /** Sets where the quotas of accounts learn what the durable data uses. The supplier must not block. */
-    public void watchDurableUsage(Supplier<DurableUsage> usage) {
-        counters.durable = usage;
     }
 }

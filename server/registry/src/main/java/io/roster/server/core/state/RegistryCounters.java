@@ -5,7 +5,7 @@ package io.roster.server.core.state;
 import io.roster.server.core.command.EditableService;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.model.DurableUsage;
+import io.roster.server.core.model.RegistryBudgets;
 import io.roster.server.core.model.SelectedInstances;
 import io.roster.server.core.report.CommandCount;
 import io.roster.server.core.report.RegistryStats;
@@ -20,25 +20,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Counts what all shards hold together. Thread: any; the sums may lag behind a command that is being applied. */
 final class RegistryCounters {
 
-    final AtomicLong services = new AtomicLong();
+    final RegistryBudgets budgets;
 
-    final AtomicLong claims = new AtomicLong();
-
-    /** What the durable data uses of the limits. It does not block. */
-    volatile Supplier<DurableUsage> durable = () -> DurableUsage.NONE;
 
     final AtomicLong heldRemovals = new AtomicLong();
 
     final AtomicLong selfPreservationActivations = new AtomicLong();
-
-    /** The estimated memory of all services and registrations. */
-    final AtomicLong bytes = new AtomicLong();
 
     /** How many lists could not be published from their changes. */
     final AtomicLong failures = new AtomicLong();
@@ -71,7 +63,8 @@ final class RegistryCounters {
 
     private final ConcurrentMap<Class<?>, LongAdder[]> commands = new ConcurrentHashMap<>();
 
-    RegistryCounters() {
+    RegistryCounters(RegistryBudgets budgets) {
+        this.budgets = budgets;
         for (RemovalReason reason : RemovalReason.values()) {
             removed.put(reason, new LongAdder());
         }
@@ -131,12 +124,12 @@ final class RegistryCounters {
                 shards.stream()
                         .mapToLong(shard -> shard.services().names().size())
                         .sum(),
-                services.get(),
-                claims.get(),
+                budgets.services().used(),
+                budgets.instances().used(),
                 heldRemovals.get(),
                 selfPreservationActivations.get(),
                 rejected,
-                bytes.get(),
+                budgets.bytes().used(),
                 added.sum(),
                 removed(),
                 published.sum(),

@@ -4,9 +4,11 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.listener.ServiceNamesListener;
 import io.roster.server.core.listener.SnapshotListener;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.RegistryBudgets;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.outcome.RegistryException;
@@ -26,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: the shard's loop, except where a method says otherwise.
  */
 final class ServiceDirectory {
-
-    /** Services that do not exist may use this part of the limits. */
-    private static final int AWAITED_PART = 4;
 
     private final Limits limits;
     private final RegistryCounters counters;
@@ -107,14 +106,8 @@ final class ServiceDirectory {
      * @throws RegistryException RESOURCE_EXHAUSTED if there is none
      */
     void checkRoom(ServiceName name) {
-        boolean isFull = counters.services.get() >= limits.services();
-        boolean isMemoryFull =
-                counters.bytes.get() + MemoryLimits.of(name) > limits.memory().registryBytes();
-        if ((isFull || isMemoryFull) && !services.containsKey(name)) {
-            throw isFull
-                    ? RegistryException.exhausted("max-services", limits.services(), "raise the limit")
-                    : RegistryException.exhausted(
-                            "max-registry-bytes", limits.memory().registryBytes(), "raise the limit");
+        if (!services.containsKey(name)) {
+            counters.budgets.check(Budget.namespace(name.namespace()), 1, 0, MemoryLimits.of(name));
         }
     }
 
@@ -129,8 +122,8 @@ final class ServiceDirectory {
             return;
         }
         checkRoom(name);
-        long maxServices = Math.max(1, limits.services() / AWAITED_PART);
-        long maxBytes = limits.memory().registryBytes() / AWAITED_PART;
+        long maxServices = Math.max(1, limits.services() / RegistryBudgets.AWAITED_PART);
+        long maxBytes = limits.memory().registryBytes() / RegistryBudgets.AWAITED_PART;
         if (counters.awaited.get() - (listener.isImplicit() ? 0 : counters.implicit.get()) >= maxServices) {
             throw RegistryException.exhausted(
                     "subscribed services that do not exist", maxServices, "raise max-services");
@@ -140,6 +133,11 @@ final class ServiceDirectory {
             throw RegistryException.exhausted(
                     "bytes of subscribed services that do not exist", maxBytes, "raise max-registry-bytes");
         }
+    }
+
+    private void count(ServiceName name, int more) {
+        counters.budgets.services().count(Budget.namespace(name.namespace()), more);
+        counters.budgets.bytes().count("", more * MemoryLimits.of(name));
     }
 
     private void countAwaited(ServiceState service, int more) {
@@ -173,8 +171,7 @@ final class ServiceDirectory {
             service.list().observedSinceMs = nowMs.getAsLong();
             service.hold(heldDrains);
             services.put(name, service);
-            counters.services.addAndGet(1);
-            counters.bytes.addAndGet(MemoryLimits.of(name));
+            count(name, 1);
             countAwaited(service, 1);
         }
         return service;
@@ -219,8 +216,7 @@ final class ServiceDirectory {
         validFloorMs = Math.max(validFloorMs, service.list().snapshot().validFromMs());
         boolean wasHeld = services.remove(service.name(), service);
         if (wasHeld) {
-            counters.services.addAndGet(-1);
-            counters.bytes.addAndGet(-MemoryLimits.of(service.name()));
+            count(service.name(), -1);
             if (!service.listed) {
                 countAwaited(service, -1);
             }

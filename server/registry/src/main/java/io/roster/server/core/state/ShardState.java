@@ -53,7 +53,7 @@ final class ShardState {
 
     /** Counts the memory of overrides and settings; that of registrations is counted by {@link Claims}. */
     void addBytes(long more) {
-        counters.bytes.addAndGet(more);
+        counters.budgets.bytes().count("", more);
     }
 
     /** Forgets that a service has ended; returns whether it has ended by itself within the last minute. */
