@@ -46,6 +46,11 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $labels.instance }} rejects publishes of configurations, because a data disk is nearly full"
+      - alert: RosterBudgetNearlyFull
+        expr: roster_problem{kind="budget"} == 1
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} has nearly used up a budget; roster status names it and its largest user"
       - alert: RosterCertificateExpiring
         expr: roster_problem{kind="certificate"} == 1
         for: 1m

@@ -609,6 +609,7 @@ export const chinese = {
   'Durable data was lost': '持久数据已丢失',
   'Remedy': '处理方法',
   'Old versions are dropped early': '历史版本被提前清除',
+  'A budget is nearly used up': '资源配额即将用尽',
   'The disk is nearly full': '磁盘空间即将用尽',
   'The drain expires when the instance has been gone for {0} s.': '实例下线 {0} 秒后摘除将失效。',
   'Raft snapshots are failing': 'Raft 快照失败',

@@ -114,6 +114,7 @@ export const memberProblems = {
   KIND_CONFIG_HISTORY: t('Old versions are dropped early'),
   KIND_DISK_SPACE: t('The disk is nearly full'),
   KIND_CERTIFICATE: t('A certificate is expiring or invalid'),
+  KIND_BUDGET: t('A budget is nearly used up'),
 };
 
 /** @type {(report?: Report) => Row[]} */

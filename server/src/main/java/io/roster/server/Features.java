@@ -158,6 +158,7 @@ final class Features {
                         data.problems().stream(),
                         parts.configs.delivery.problems(),
                         parts.members.problems(),
+                        parts.budgets.problems(),
                         base.node().registry().clock().problems(),
                         base.files().problems(),
                         certificates().stream().flatMap(each -> each.problems(now)),

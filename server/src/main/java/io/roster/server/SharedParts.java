@@ -14,10 +14,12 @@ import io.roster.server.admin.drain.Deregistrations;
 import io.roster.server.admin.metrics.QueryCounts;
 import io.roster.server.admin.namespaces.NamespaceClients;
 import io.roster.server.admin.namespaces.NamespaceOperations;
+import io.roster.server.admin.server.BudgetReport;
 import io.roster.server.admin.server.LimitCounters;
 import io.roster.server.admin.server.ServerOperations;
 import io.roster.server.admin.server.ServiceCounters;
 import io.roster.server.admin.services.ServiceOperations;
+import io.roster.server.client.PrincipalQuota;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigStore;
@@ -25,6 +27,7 @@ import io.roster.server.config.ListeningClients;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.WriterQuota;
+import io.roster.server.core.model.RegistryBudgets;
 import io.roster.server.core.state.Registry;
 import io.roster.server.node.RegistryNode;
 import io.roster.server.push.Fanouts;
@@ -52,6 +55,7 @@ public final class SharedParts {
     final Supplier<ServerState> state;
     final Supplier<DurableLogView> durableLog;
     final ClientLimits limits;
+    final BudgetReport budgets;
 
     final AuthorizedRegistry commands;
     final NativeDecoder decoder;
@@ -123,6 +127,16 @@ public final class SharedParts {
 
         var serviceCounters = new ServiceCounters(
                 registry, node.startupGrace(), node.clients(), fanouts, node.activeChecks(), deregistrations);
+        RegistryBudgets ofRegistry = registry.budgets();
+        PrincipalQuota quota = usages.quota();
+        budgets = new BudgetReport()
+                .add("memory", ofRegistry::heap)
+                .add("registry", ofRegistry::bytes, quota.registrationBytes())
+                .add("instances", ofRegistry::instances, quota.registrations())
+                .add("services", ofRegistry::services)
+                .add("missing-services", ofRegistry::awaited)
+                .add("listeners", limits::listening)
+                .add("configurations", () -> store.configs().memory());
         var limitCounters = new LimitCounters(
                 registry,
                 fanouts,
@@ -131,7 +145,8 @@ public final class SharedParts {
                 limits.ports(),
                 limits.unread(),
                 store,
-                limits.listening());
+                limits.listening(),
+                budgets);
         control = new ServerOperations(
                 access, server, registry.epoch(), usages, serviceCounters, limitCounters, limits.plainTextClients());
         services = new ServiceOperations(registry, drains, access, fanouts, members.others());

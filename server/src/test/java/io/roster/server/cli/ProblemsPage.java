@@ -55,6 +55,7 @@ final class ProblemsPage {
     private static String guide(Kind kind) {
         return switch (kind) {
             case AUDIT_LOG -> "[Audit log](audit.md)";
+            case BUDGET -> "[Budgets](limits.md#budgets)";
             case CERTIFICATE -> "[TLS](security.md#enable-tls)";
             case CLOCK -> "[Clocks](clocks.md)";
             case CONFIG_HISTORY -> "[History budget](limits.md#history-budget)";

@@ -27,6 +27,11 @@ public final class PrincipalUsages {
         this.withoutPrincipal = new PrincipalUsage("", PrincipalQuota.NONE, budgets);
     }
 
+    /** The caps of each principal that has a name. */
+    public PrincipalQuota quota() {
+        return quota;
+    }
+
     /** The budget that clients count toward. */
     Budget heap() {
         return budgets.heap();

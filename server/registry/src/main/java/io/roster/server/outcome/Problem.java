@@ -53,7 +53,10 @@ public record Problem(Kind kind, String reason, String remedy) {
         DISK_SPACE("rejects publishes of configurations", "enlarge or free its disk; publishes resume by themselves"),
         CERTIFICATE(
                 "has an expiring or invalid certificate",
-                "renew it, or remove a CA that is no longer used; the server reloads the files by itself");
+                "renew it, or remove a CA that is no longer used; the server reloads the files by itself"),
+        BUDGET(
+                "has nearly used up a budget",
+                "check whether its largest user leaks; otherwise raise the heap or the limit of that budget");
 
         private final String summary;
         private final String remedy;

@@ -79,6 +79,11 @@ public final class Counters {
             return derived(value, labels);
         }
 
+        /** A fraction, which has no field. */
+        void ratio(double value, String... labels) {
+            metric.accept(value, labels);
+        }
+
         /** A value without a field. */
         Row derived(long value, String... labels) {
             metric.accept(value, labels);

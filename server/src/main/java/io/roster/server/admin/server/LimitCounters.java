@@ -32,7 +32,8 @@ public record LimitCounters(
         List<PortLimits> ports,
         UnreadResponses unread,
         ConfigStore store,
-        Budget listening) {
+        Budget listening,
+        BudgetReport budgets) {
 
     void addTo(Counters counters) {
         counters.gauge("roster_streams", "Open gRPC streams").summed("streams", streams.count());
@@ -63,6 +64,7 @@ public record LimitCounters(
         counters.gauge("roster_held_bytes", "Memory that max-held-bytes limits, by estimate")
                 .own("config_bytes", store.configs().heldBytes(), "of", "configurations")
                 .own("listening_bytes", listening.used(), "of", "listeners");
+        budgets.addTo(counters);
     }
 
     /** The memory that max-held-bytes limits, by principal. */

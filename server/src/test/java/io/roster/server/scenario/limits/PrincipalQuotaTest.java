@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.grpc.StatusRuntimeException;
 import io.roster.proto.v1.GetServerRequest;
 import io.roster.proto.v1.Instance;
+import io.roster.proto.v1.MemberProblem;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.RegisterInstanceRequest;
 import io.roster.proto.v1.RegistryGrpc;
@@ -22,7 +23,10 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,13 +65,8 @@ class PrincipalQuotaTest {
 
     @Test
     void onePrincipalCannotSubscribeToAllServicesThatDoNotExist() {
-        for (int i = 0; i < 25; i++) {
-            watch(server.reader, "unknown-" + i);
-        }
-        StatusRuntimeException refusal =
-                catchThrowableOfType(StatusRuntimeException.class, () -> watch(server.reader, "one-more"));
-        assertThat(refusal)
-                .hasMessageContaining("subscribed services that do not exist, of reader: limit of 25 reached");
+        assertThatThrownBy(() -> IntStream.range(0, 100).forEach(i -> watch(server.reader, "unknown-" + i)))
+                .hasMessageContaining("subscribed services that do not exist of reader: limit of 43750 reached");
         watch(server.operator, "another");
     }
 
@@ -91,13 +90,43 @@ class PrincipalQuotaTest {
     }
 
     @Test
-    void twoAccountsCanEachUseTheirWholeQuota() {
+    void twoAccountsLeaveRoomForOthers() {
         for (int i = 0; i < 5; i++) {
             register(server.writer, i);
+        }
+        for (int i = 0; i < 4; i++) {
             register(server.operator, 10 + i);
         }
 
-        assertThatThrownBy(() -> register(server.writer, 5)).hasMessageContaining("instances of writer: limit of 5");
+        assertThatThrownBy(() -> register(server.operator, 14))
+                .hasMessageContaining("max-instances of operator: limit of 4");
+    }
+
+    @Test
+    void theProblemAndTheMetricNameTheLargestUserBeforeItIsRejected() throws Exception {
+        var operator = OperatorGrpc.newBlockingStub(server.as(server.operator));
+        Supplier<List<MemberProblem>> problems = () -> operator.getServer(GetServerRequest.newBuilder().setProblemReport(true).build())
+                .getProblemReport()
+                .getProblemsList();
+        for (int i = 0; i < 3; i++) {
+            register(server.writer, i);
+        }
+        assertThat(problems.get()).isEmpty();
+
+        register(server.writer, 3);
+
+        assertThat(problems.get())
+                .extracting(MemberProblem::getReason)
+                .containsExactly(
+                        "the budget instances is 40 % full; its largest user (writer) has used 80 % of its share");
+        HttpRequest scrape = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/metrics"))
+                .header("Authorization", "Bearer " + server.operator.secret())
+                .build();
+        assertThat(HttpClient.newHttpClient().send(scrape, HttpResponse.BodyHandlers.ofString()).body())
+                .contains(
+                        "roster_budget_used_ratio{budget=\"instances\",user=\"\"} 0.4",
+                        "roster_budget_used_ratio{budget=\"instances\",user=\"writer\"} 0.8",
+                        "roster_problem{kind=\"budget\"} 1");
     }
 
     @Test

@@ -56,4 +56,33 @@ class BudgetTest {
         assertThat(budget.used()).isEqualTo(5_000);
         assertThatThrownBy(() -> budget.reserve("developer", 1)).isInstanceOf(RegistryException.class);
     }
+
+    @Test
+    void aPartIsLimitedByTheWholeAndCountsTowardIt() {
+        Budget heap = Budget.ofHeap(800);
+        Budget part = heap.part("bytes of names", 600, 1, "listen less");
+        heap.reserve("auditor", 500);
+
+        part.reserve("auditor", 200);
+
+        assertThatThrownBy(() -> part.reserve("auditor", 1)).hasMessageContaining("memory of auditor: limit of 700");
+        assertThat(part.used()).isEqualTo(200);
+        assertThat(heap.maxOf("developer")).isEqualTo(87);
+    }
+
+    @Test
+    void anonymousClientsLeaveRoomInTheHeap() {
+        Budget heap = Budget.ofHeap(800);
+        Budget.Reservation connection = heap.reservation("");
+        connection.add(700);
+        assertThat(heap.fits("", 1)).isFalse();
+        assertThat(heap.fits("auditor", 87)).isTrue();
+
+        connection.moveTo("auditor");
+
+        assertThat(heap.fits("", 87)).isTrue();
+        assertThat(heap.fits("auditor", 1)).isFalse();
+        connection.end();
+        assertThat(heap.byCaller()).isEmpty();
+    }
 }
