@@ -7,13 +7,19 @@ import io.roster.it.fixture.server.RosterProcess;
 import io.roster.it.fixture.server.ServerProgram;
 import io.roster.server.security.authentication.ApiToken;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
@@ -97,6 +103,27 @@ final class SmallServer implements AutoCloseable {
                     .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
         } catch (JMException failure) {
             throw new IllegalStateException("needs Java 17.0.9 or later", failure);
+        }
+    }
+
+    /** The heap in use after a full collection. */
+    long liveHeapBytes() throws IOException {
+        MemoryMXBean memory = ManagementFactory.getPlatformMXBean(management.getMBeanServerConnection(), MemoryMXBean.class);
+        memory.gc();
+        return memory.getHeapMemoryUsage().getUsed();
+    }
+
+    /** The value of each series, by its name with the labels. */
+    Map<String, Double> metrics() throws IOException {
+        URLConnection request = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openConnection();
+        request.setRequestProperty("Authorization", "Bearer " + OPERATOR.secret());
+        try (InputStream body = request.getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("roster_"))
+                    .collect(Collectors.toMap(
+                            line -> line.substring(0, line.lastIndexOf(' ')),
+                            line -> Double.valueOf(line.substring(line.lastIndexOf(' ')))));
         }
     }
 

@@ -21,7 +21,7 @@ final class SubscriptionLimits {
     private static final int MAX_VIEWS = 16;
 
     /** The memory of a subscription to a whole list, by estimate. */
-    private static final long BYTES = 250;
+    private static final long BYTES = 170;
 
     /** Implicit subscriptions leave this part of the memory free. */
     private static final int EXPLICIT_PART = 8;

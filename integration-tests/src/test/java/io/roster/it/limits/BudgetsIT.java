@@ -1,0 +1,151 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.Maps;
+import io.roster.it.fixture.Timeouts;
+import io.roster.server.security.authentication.ApiToken;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A server with a heap of 128 MiB, on which one team takes all that it can get while another one works. */
+@Tag("limits")
+class BudgetsIT {
+
+    /** A configuration of the greedy team with 4 MiB. */
+    static final String LARGE = "large";
+
+    private static final ApiToken GREEDY = ApiToken.random();
+    private static final ApiToken OTHER = ApiToken.random();
+
+    /** More than the server has room for, in each way. */
+    private static final int MAX_PUSHES = 50_000;
+
+    /** The clients of UDP subscriptions stay for 30 s after their last poll. */
+    private static final Duration RELEASE = Timeouts.EVENT.plusSeconds(30);
+
+    private static SmallServer server;
+
+    /** The use of each budget with nothing but the stored configurations. */
+    private static Map<String, Double> idle;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        Path users = Files.writeString(
+                folder.resolve("users.json"),
+                """
+                {"tokens": [
+                  {"name": "greedy", "sha256": "%s", "grants": [{"role": "operate", "namespace": "greedy"}]},
+                  {"name": "other", "sha256": "%s", "grants": [{"role": "operate", "namespace": "other"}]},
+                  {"name": "operator", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}
+                ]}
+                """.formatted(GREEDY.sha256(), OTHER.sha256(), SmallServer.OPERATOR.sha256()));
+        server = new SmallServer(
+                users,
+                "-Xms128m -Xmx128m -XX:TieredStopAtLevel=1",
+                // All clients have one address.
+                "--streams-per-address=1000000",
+                "--connections-per-address=1000000",
+                "--max-connects-per-second=1000000",
+                // Each override is a write to the disk.
+                "--max-overrides=500");
+        publish(new Team(server, "greedy", GREEDY), LARGE, "x".repeat(4 << 20));
+        publish(new Team(server, "other", OTHER), "orders", "x".repeat(100_000));
+        idle = use();
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void oneTeamIsRejectedAndTheOtherOneWorks(Pressure pressure) throws Exception {
+        try (Team greedy = new Team(server, "greedy", GREEDY)) {
+            Pressure.Push push = pressure.start(greedy);
+            push.push(0);
+            assertThatThrownBy(() -> {
+                        for (int i = 1; i < MAX_PUSHES; i++) {
+                            push.push(i);
+                        }
+                    })
+                    .isInstanceOf(Team.RejectedException.class)
+                    .message()
+                    .containsPattern(pressure.limit());
+
+            work();
+        }
+        assertThat(server.errors()).isEmpty();
+        awaitIdle();
+    }
+
+    /** The rule of {@code limits.md}: 15 KB for each client, and 170 bytes for each subscription. */
+    @Test
+    void theSizingRuleAgreesWithTheHeap() throws Exception {
+        int clients = 1_500;
+        List<String> services = Pressure.names("service", 50);
+        try (Team team = new Team(server, "greedy", GREEDY)) {
+            long empty = server.liveHeapBytes();
+            List<Team.Client> all = new ArrayList<>();
+            for (int i = 0; i < clients; i++) {
+                all.add(team.client(team.connect()));
+            }
+            long connected = server.liveHeapBytes();
+            for (Team.Client client : all) {
+                client.subscribe(services);
+            }
+            long subscribed = server.liveHeapBytes();
+            System.out.println("SIZES " + (connected - empty) / clients + " " + (subscribed - connected) / clients / services.size() + " empty " + empty + " " + server.metrics().get("roster_budget_used_ratio{budget=\"memory\",user=\"\"}"));
+
+            assertThat(15_000.0 * clients / (connected - empty)).isBetween(0.75, 1.25);
+            assertThat(170.0 * clients * services.size() / (subscribed - connected)).isBetween(0.75, 1.25);
+        }
+        awaitIdle();
+    }
+
+    private static void work() throws Exception {
+        try (Team other = new Team(server, "other", OTHER)) {
+            Team.Client client = other.client(other.connect());
+            client.register("orders", Pressure.instances(0, 40, ""));
+            client.subscribe(List.of("orders", "missing"));
+            other.call("Config/Get", "{'key':{'namespace':'$','dataId':'orders'}}");
+            publish(other, "orders", "x".repeat(100_000));
+            Pressure.drain(other, Pressure.address(0), ",'hold':true");
+            String instance = "'service':{'namespace':'$','name':'orders'},'instance':{'ip':'127.1.0.1','port':1}";
+            other.call("Operator/SetOverride", "{" + instance + ",'enabled':false}");
+            other.call("Operator/RemoveOverride", "{" + instance + "}");
+            other.call("Operator/Drain", "{" + instance + ",'timeoutMs':1}");
+            other.call("Drains/Undrain", "{'selector':{'instance':{" + instance.replace("'instance'", "'key'") + "}}}");
+        }
+    }
+
+    private static void publish(Team team, String dataId, String content) throws IOException {
+        team.call("Config/Publish", "{'key':{'namespace':'$','dataId':'" + dataId + "'},'content':'" + content + "'}");
+    }
+
+    private static void awaitIdle() {
+        await().atMost(RELEASE).untilAsserted(() -> assertThat(use()).isNotEmpty().isEqualTo(idle));
+    }
+
+    private static Map<String, Double> use() throws IOException {
+        return Map.copyOf(Maps.filterKeys(
+                server.metrics(), name -> name.startsWith("roster_budget_used_ratio") && name.contains("user=\"\"")));
+    }
+}

@@ -1,0 +1,251 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.it.limits;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.roster.it.fixture.nacos.NacosPayload;
+import io.roster.proto.nacos.Payload;
+import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.Instance;
+import io.roster.proto.v1.WaitForPropagationRequest;
+import io.roster.proto.v1.WatchConfigsRequest;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** A way in which one team makes the server hold more and more. See {@code budgets.md} beside {@code Budget}. */
+enum Pressure {
+    CONNECTIONS("bytes of memory", team -> i -> team.client(team.connect())),
+
+    STREAMS("bytes of memory", team -> {
+        List<GrpcPort> ports = IntStream.range(0, 10).mapToObj(i -> team.connect()).toList();
+        return i -> team.client(ports.get(i % ports.size()));
+    }),
+
+    SUBSCRIPTIONS("bytes of memory", team -> {
+        List<String> services = names("service", 200);
+        Team.Client provider = team.client(team.connect());
+        for (String service : services) {
+            provider.register(service, instances(0, 1, ""));
+        }
+        return i -> team.client(team.connect()).subscribe(services);
+    }),
+
+    SUBSCRIPTIONS_TO_MISSING_SERVICES("subscribed services that do not exist", team -> {
+        GrpcPort port = team.connect();
+        return i -> team.client(port).subscribe(names(i + "x".repeat(400), 200));
+    }),
+
+    NACOS_CLIENTS("bytes of memory", team -> i -> subscribeWithNacos(team, nacosSession(team), "orders", "")),
+
+    NACOS_SUBSCRIPTIONS("bytes of memory", team -> {
+        List<GrpcPort> sessions = new ArrayList<>();
+        String clusters = String.join(",", names("c".repeat(60), 60));
+        return i -> {
+            if (i % 500 == 0) {
+                sessions.add(nacosSession(team));
+            }
+            subscribeWithNacos(team, sessions.get(i / 500), "service" + i % 500, clusters);
+        };
+    }),
+
+    UDP_SUBSCRIPTIONS("udp-subscription", team -> {
+        String rejections = "roster_refusals_total{of=\"udp-subscription\"}";
+        double before = team.server().metrics().getOrDefault(rejections, 0.0);
+        return i -> {
+            // The poll itself succeeds, with or without a subscription.
+            team.nacos("GET /v1/ns/instance/list?clientIP=127.0.0.1&udpPort=9&clusters=a&serviceName=service" + i);
+            if (i % 100 == 0 && team.server().metrics().getOrDefault(rejections, 0.0) > before) {
+                throw new Team.RejectedException(rejections);
+            }
+        };
+    }),
+
+    CONFIGURATION_WATCHES("names that clients listen to", team -> {
+        GrpcPort port = team.connect();
+        return i -> {
+            WatchConfigsRequest.Builder request = WatchConfigsRequest.newBuilder();
+            names(i + "x".repeat(200), 200)
+                    .forEach(name -> request.addSelectors(
+                            ConfigSelector.newBuilder().setNamespace(team.name()).setDataId(name)));
+            team.first(port, "roster.v1.Config/Watch", request.build());
+        };
+    }),
+
+    INSTANCES("registry.bytes", team -> {
+        GrpcPort port = team.connect();
+        return i -> team.client(port).register("orders", instances(i, 20, "m".repeat(10_000)));
+    }),
+
+    SERVICES("registry.bytes", team -> {
+        GrpcPort port = team.connect();
+        List<Team.Client> clients = List.of(team.client(port), team.client(port), team.client(port), team.client(port));
+        return i -> clients.get(i % clients.size()).register(i + "s".repeat(500), instances(0, 1, ""));
+    }),
+
+    PERSISTENT_INSTANCES("registry.bytes|persistent instances", team -> i -> {
+        String names = "'service':{'namespace':'$','name':'db" + i + "'},'instance':{'ip':'127.0.0.1','port':1";
+        team.call(
+                "Registry/RegisterInstance",
+                "{" + names + ",'ephemeral':false,'metadata':{'m':'" + "m".repeat(16_000) + "'}}}");
+        team.onClose(() -> team.call("Registry/DeregisterInstance", "{" + names + "},'ephemeral':false}"));
+    }),
+
+    OVERRIDES("max-overrides", team -> i -> {
+        String names = "'service':{'namespace':'$','name':'orders'},'instance':{'ip':'127.0.0.1','port':" + i + "}";
+        team.call("Operator/SetOverride", "{" + names + ",'enabled':false}");
+        team.onClose(() -> team.call("Operator/RemoveOverride", "{" + names + "}"));
+    }),
+
+    DRAINED_INSTANCES("max-overrides", team -> {
+        Team.Client provider = team.client(team.connect());
+        return i -> {
+            provider.register("orders", instances(i, 20, ""));
+            drain(team, address(i), "");
+        };
+    }),
+
+    HELD_DRAINS("held drains", team -> i -> drain(team, address(i), ",'hold':true")),
+
+    WAITS_FOR_SUBSCRIBERS("wait", team -> {
+        GrpcPort port = team.connect();
+        Team.Client provider = team.client(port);
+        List<GrpcPort.Started> waits = new ArrayList<>();
+        WaitForPropagationRequest request = WaitForPropagationRequest.newBuilder()
+                .setService(team.service("orders"))
+                .setRevision(Integer.MAX_VALUE)
+                .setTimeoutMs(20_000)
+                .build();
+        return i -> {
+            provider.register("orders", instances(0, 1, ""));
+            GrpcPort.Started wait = team.start(port, "roster.v1.Operator/WaitForPropagation", request.toByteString());
+            wait.call.halfClose();
+            waits.add(wait);
+            for (GrpcPort.Started each : waits) {
+                if (each.first.isDone()) {
+                    Team.first(each);
+                }
+            }
+        };
+    }),
+
+    UNREAD_RESPONSES("max-unread-bytes", team -> unread(team, BudgetsIT.LARGE)),
+
+    LARGE_STALLED_REQUESTS("max-partial-message-bytes", team -> stalled(team, 1 << 20)),
+
+    SMALL_STALLED_REQUESTS("max-partial-message-bytes", team -> stalled(team, 60_000));
+
+    /** The limit in the error, as a regular expression. */
+    private final String limit;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
+    private final Start start;
+
+    /** Makes the server hold more, or throws {@link Team.RejectedException}. */
+    @FunctionalInterface
+    interface Push {
+        void push(int number) throws Exception;
+    }
+
+    @FunctionalInterface
+    private interface Start {
+        Push of(Team team) throws Exception;
+    }
+
+    Pressure(String limit, Start start) {
+        this.limit = limit;
+        this.start = start;
+    }
+
+    String limit() {
+        return limit;
+    }
+
+    Push start(Team team) throws Exception {
+        return start.of(team);
+    }
+
+    static List<String> names(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + '-' + i).toList();
+    }
+
+    /** Instances on the host with this number. */
+    static List<Instance> instances(int host, int count, String metadata) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(port -> Instance.newBuilder().setIp(address(host)).setPort(port))
+                .map(each -> (metadata.isEmpty() ? each : each.putMetadata("m", metadata)).build())
+                .toList();
+    }
+
+    static String address(int host) {
+        return "127.1." + host / 200 + '.' + (1 + host % 200);
+    }
+
+    static void drain(Team team, String ip, String more) throws IOException {
+        String selector = "{'selector':{'scoped':{'ip':'" + ip + "','scope':{'namespace':'$'}}}";
+        team.call("Drains/Drain", selector + ",'force':true,'timeoutMs':1" + more + "}");
+        team.onClose(() -> team.call("Drains/Undrain", selector + "}"));
+    }
+
+    private static GrpcPort nacosSession(Team team) throws Exception {
+        GrpcPort port = team.connect();
+        Team.first(team.start(port, "BiRequestStream/requestBiStream", NacosPayload.setup().toByteString()));
+        return port;
+    }
+
+    private static void subscribeWithNacos(Team team, GrpcPort session, String service, String clusters)
+            throws Exception {
+        ObjectNode body = JsonNodeFactory.instance
+                .objectNode()
+                .put("namespace", team.name())
+                .put("groupName", "DEFAULT_GROUP")
+                .put("serviceName", service)
+                .put("clusters", clusters)
+                .put("subscribe", true);
+        Payload.Builder request = NacosPayload.of("SubscribeServiceRequest", body).toBuilder();
+        request.getMetadataBuilder().putHeaders("accessToken", team.token().secret());
+        String response = NacosPayload.body(Payload.parseFrom(team.first(session, "Request/request", request.build())))
+                .toString();
+        if (!response.contains("\"success\":true")) {
+            throw new Team.RejectedException(response);
+        }
+    }
+
+    private static Push unread(Team team, String dataId) {
+        String route = "GET /nacos/v1/cs/configs?group=DEFAULT_GROUP&tenant=" + team.name() + "&dataId=" + dataId;
+        return i -> {
+            Socket socket = team.begin(route, 0, 0);
+            String status = new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), UTF_8);
+            if (!status.endsWith("200")) {
+                throw new Team.RejectedException(status + rest(socket));
+            }
+        };
+    }
+
+    private static Push stalled(Team team, int bytes) {
+        List<Socket> sockets = new ArrayList<>();
+        return i -> {
+            try {
+                sockets.add(team.begin("POST /roster.v1.Config/Publish", bytes, bytes - 1));
+            } catch (SocketException closedEarly) {
+                // The error of a later request names the limit.
+            }
+            for (Socket socket : sockets) {
+                if (socket.getInputStream().available() > 0) {
+                    throw new Team.RejectedException(rest(socket));
+                }
+            }
+        };
+    }
+
+    private static String rest(Socket socket) throws IOException {
+        socket.shutdownOutput();
+        return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+}
