@@ -36,6 +36,15 @@ class CachedListsTest {
     }
 
     @Test
+    void aLongNameTakesTheRoomOfSeveral() {
+        CachedLists forTwo = new CachedLists(registry, "resolvers", 2);
+        forTwo.onResponse(publish(new ServiceName("public", "G", "n".repeat(512)), 1), 1_000);
+        forTwo.onResponse(publish(BILLING, 1), 5_000);
+
+        assertThat(forTwo.expiryOf(ORDERS).delayAt(registry.nowMs()).leftMs()).isEqualTo(5_000);
+    }
+
+    @Test
     void expiredResponsesAndEmptyListsTakeNoRoom() {
         cached.onResponse(publish(ORDERS, 1), 1_000);
         node.loops().advance(10_000);

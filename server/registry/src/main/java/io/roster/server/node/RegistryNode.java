@@ -90,7 +90,8 @@ public final class RegistryNode implements AutoCloseable {
                 clients,
                 activeChecks,
                 settings.checks().rule(),
-                () -> startupGrace().isEndedEarly());
+                () -> startupGrace().isEndedEarly(),
+                fanouts::onCrashed);
         timers.add(loops.get(0).every(MissingClients.CHECK_MS, missing::check));
         clients.elsewhere().whenRunEnds(missing::check);
 

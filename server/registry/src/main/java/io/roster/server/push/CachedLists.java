@@ -4,6 +4,7 @@ package io.roster.server.push;
 
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TableSize;
 import io.roster.server.core.state.Registry;
 import java.util.Map;
 import java.util.Objects;
@@ -24,19 +25,23 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class CachedLists {
 
-    /** These entries take about 5 MB. A response about a further service counts for all services. */
+    /** A response about a further service counts for all services. */
     private static final int MAX_SERVICES = 50_000;
+
+    /** With the name of the service, which may have ended. */
+    private static final int ENTRY_BYTES = 200;
 
     /** A new entry removes the expired ones at most this often. */
     private static final long SWEEP_MS = 10_000;
 
     private final Registry registry;
     private final String clients;
-    private final int maxServices;
+    private final TableSize size;
 
     /** By the service that has the instances, so an inherited list counts for its origin. */
     private final Map<ServiceName, Entry> entries = new ConcurrentHashMap<>();
 
+    private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong overflowUntilMs = new AtomicLong(Long.MIN_VALUE);
     private final AtomicLong nextSweepMs = new AtomicLong(Long.MIN_VALUE);
 
@@ -60,11 +65,11 @@ public final class CachedLists {
 
     /** Creates the table for one kind of client, such as "DNS resolvers". */
     public CachedLists(Registry registry, String clients) {
-        this(registry, clients, MAX_SERVICES);
+        this(registry, clients, TableSize.scaled(MAX_SERVICES));
     }
 
     CachedLists(Registry registry, String clients, int maxServices) {
-        this.maxServices = maxServices;
+        this.size = new TableSize(maxServices, ENTRY_BYTES);
         this.registry = registry;
         this.clients = clients;
     }
@@ -111,7 +116,14 @@ public final class CachedLists {
         if (known == null && !makeRoom()) {
             overflowUntilMs.accumulateAndGet(untilMs, Math::max);
         } else if (known == null || known.digest() != digest || known.untilMs() < untilMs) {
-            entries.merge(service, new Entry(digest, untilMs, Long.MIN_VALUE), Entry::followedBy);
+            Entry next = new Entry(digest, untilMs, Long.MIN_VALUE);
+            entries.compute(service, (same, before) -> {
+                if (before != null) {
+                    return before.followedBy(next);
+                }
+                bytes.addAndGet(size.bytesOf(service.length()));
+                return next;
+            });
         }
     }
 
@@ -120,8 +132,12 @@ public final class CachedLists {
         long nowMs = registry.nowMs();
         long dueMs = nextSweepMs.get();
         if (dueMs <= nowMs && nextSweepMs.compareAndSet(dueMs, nowMs + SWEEP_MS)) {
-            entries.values().removeIf(entry -> entry.allUntilMs() <= nowMs);
+            entries.forEach((service, entry) -> {
+                if (entry.allUntilMs() <= nowMs && entries.remove(service, entry)) {
+                    bytes.addAndGet(-size.bytesOf(service.length()));
+                }
+            });
         }
-        return entries.size() < maxServices;
+        return bytes.get() < size.maxBytes();
     }
 }

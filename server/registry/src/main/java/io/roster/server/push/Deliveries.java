@@ -3,6 +3,7 @@
 package io.roster.server.push;
 
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TableSize;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -15,21 +16,29 @@ import java.util.stream.Stream;
  */
 public final class Deliveries {
 
-    /** Those of all loops together. Each takes 60 bytes, and keeps the ID of an ended client. */
-    static final int MAX = 40_000;
+    /** Those of all loops together. Each keeps the name of its service and the ID of its client. */
+    private static final int MAX_DELIVERIES = 40_000;
 
-    /** An ended subscription takes about five times the memory of a delivery. */
-    private static final int DELIVERIES_PER_PERIOD = 5;
+    private static final int DELIVERY_BYTES = 200;
 
-    private final int max;
+    /** The ended subscriptions of all loops together. */
+    private static final int MAX_PERIODS = 8_000;
+
+    private static final int PERIOD_BYTES = 400;
+
+    private final TableSize deliveriesSize;
+    private final TableSize periodsSize;
 
     /** The oldest first. */
     private final Queue<ListDelivery> all = new ArrayDeque<>();
+
+    private long allBytes;
 
     /** The time of the last one that was forgotten. */
     private long forgottenMs;
 
     private final Queue<SubscriptionPeriod> ended = new ArrayDeque<>();
+    private long endedBytes;
     private long endForgottenMs;
 
     /**
@@ -44,24 +53,32 @@ public final class Deliveries {
     /** What is known of a service: all deliveries after {@code sentSinceMs}, and all periods after {@code periodsSinceMs}. */
     public record OfService(List<Sent> sent, long sentSinceMs, List<SubscriptionPeriod> periods, long periodsSinceMs) {}
 
-    Deliveries(int max) {
-        this.max = max;
+    /** Creates the table of one of so many loops. */
+    Deliveries(int loops) {
+        this.deliveriesSize = TableSize.of(MAX_DELIVERIES / loops, DELIVERY_BYTES);
+        this.periodsSize = TableSize.of(MAX_PERIODS / loops, PERIOD_BYTES);
     }
 
     void add(ListDelivery delivery) {
-        if (all.size() == max) {
+        all.add(delivery);
+        allBytes += deliveriesSize.bytesOf(delivery.length);
+        while (allBytes > deliveriesSize.maxBytes()) {
             ListDelivery oldest = all.remove();
+            allBytes -= deliveriesSize.bytesOf(oldest.length);
             oldest.earlier = null;
             forgottenMs = oldest.sentMs;
         }
-        all.add(delivery);
     }
 
     void end(SubscriptionState subscription, long nowMs) {
-        if (ended.size() > max / DELIVERIES_PER_PERIOD) {
-            endForgottenMs = ended.remove().untilMs();
+        SubscriptionPeriod period = SubscriptionPeriod.of(subscription, nowMs);
+        ended.add(period);
+        endedBytes += periodsSize.bytesOf(period.length());
+        while (endedBytes > periodsSize.maxBytes()) {
+            SubscriptionPeriod oldest = ended.remove();
+            endedBytes -= periodsSize.bytesOf(oldest.length());
+            endForgottenMs = oldest.untilMs();
         }
-        ended.add(SubscriptionPeriod.of(subscription, nowMs));
     }
 
     OfService of(Set<ServiceName> services, Stream<SubscriptionState> present) {

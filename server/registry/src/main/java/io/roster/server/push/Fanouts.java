@@ -24,7 +24,7 @@ public final class Fanouts {
     /** Creates a fanout for each loop. */
     public Fanouts(Registry registry, List<? extends EventLoop> loops) {
         this.all = loops.stream()
-                .map(loop -> new Fanout(registry, loop, lost, new Deliveries(Deliveries.MAX / loops.size())))
+                .map(loop -> new Fanout(registry, loop, lost, new Deliveries(loops.size())))
                 .toList();
     }
 
@@ -47,6 +47,11 @@ public final class Fanouts {
             }
         }
         return all.get(Math.floorMod(next.getAndIncrement(), all.size()));
+    }
+
+    /** Crash detection has shown that the process of a lost client has ended, so it uses no list any more. */
+    public void onCrashed(Client client) {
+        lost.onCrashed(client);
     }
 
     /** Stops all pushes, because the server is stopping. */

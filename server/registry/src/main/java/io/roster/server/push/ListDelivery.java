@@ -8,10 +8,15 @@ import org.jspecify.annotations.Nullable;
 /** A list that has taken an instance out of traffic, on its way to one subscriber. Confined to the push loop. */
 final class ListDelivery {
 
+    private static final Receipts.Receipt NEVER = () -> false;
+
     final ServiceName service;
     final long revision;
     final String clientId;
     final long sentMs;
+
+    /** The characters of its strings. */
+    final int length;
 
     /** -1 until the client confirms the list. */
     int confirmedAfterMs = -1;
@@ -28,5 +33,17 @@ final class ListDelivery {
         this.revision = revision;
         this.clientId = clientId;
         this.sentMs = sentMs;
+        this.length = service.length() + clientId.length();
+    }
+
+    /** Stops waiting for this delivery and the earlier ones. Their receipts would keep the stream in memory. */
+    void giveUp() {
+        ListDelivery next = this;
+        while (next != null) {
+            ListDelivery each = next;
+            next = each.earlier;
+            each.earlier = null;
+            each.receipt = each.receipt == null ? null : NEVER;
+        }
     }
 }

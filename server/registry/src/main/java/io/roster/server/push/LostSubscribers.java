@@ -5,16 +5,19 @@ package io.roster.server.push;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.client.CloseReason;
+import io.roster.server.core.model.RecentEntries;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TableSize;
 import io.roster.server.push.SubscriberProgress.State;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,11 +33,15 @@ final class LostSubscribers {
     /** One that is lost during a wait counts until that wait ends, and no wait is longer than this. */
     private static final long REMEMBERED_MS = 30_000;
 
-    /** If more are lost within {@link #REMEMBERED_MS}, the oldest ones are forgotten. About 200 bytes each. */
-    private static final int MAX = 50_000;
+    /** If more are lost within {@link #REMEMBERED_MS}, some are forgotten early. */
+    private static final TableSize SIZE = TableSize.of(50_000, 600);
 
-    /** In the order of the losses. Guarded by this. */
-    private final Map<Key, Lost> lost = new LinkedHashMap<>();
+    /** Guarded by this. */
+    private final RecentEntries<Key, Lost> lost =
+            new RecentEntries<>(SIZE, key -> key.service().namespace(), this::unindex);
+
+    /** Whether each client has crashed. Ended clients are not kept, because they can be large. Guarded by this. */
+    private final Map<Client, AtomicBoolean> crashes = new WeakHashMap<>();
 
     /** The keys of {@link #lost} of each service. Guarded by this. */
     private final Map<ServiceName, Set<Key>> keys = new HashMap<>();
@@ -56,34 +63,60 @@ final class LostSubscribers {
      *
      * @param last the one that was lost last
      * @param confirms whether that one confirms lists
+     * @param isCrashed whether that one has crashed
      */
-    private record Lost(SubscriptionView last, int count, long lostAtMs, boolean confirms) {
+    private record Lost(SubscriberProgress last, int count, long lostAtMs, boolean confirms, AtomicBoolean isCrashed) {
         /** Whether crash detection has shown that no program uses the list any more. */
         boolean hasCrashed() {
-            return count == 1 && last.client().ending() == CloseReason.ENDED;
+            return count == 1 && isCrashed.get();
+        }
+
+        SubscriberProgress progress(long nowMs) {
+            return new SubscriberProgress(
+                    State.DISCONNECTED,
+                    "",
+                    last.clientId(),
+                    last.address(),
+                    last.app(),
+                    last.view(),
+                    last.sentRevision(),
+                    Math.max(0, nowMs - lostAtMs));
         }
     }
 
     synchronized void add(SubscriptionView subscription, boolean confirms, long nowMs) {
         forgetOld(nowMs);
-        Key key = Key.of(subscription.service(), subscription.client());
-        Lost before = lost.get(key);
-        forget(key);
-        if (lost.size() >= MAX) {
-            forget(lost.keySet().iterator().next());
-        }
+        Client client = subscription.client();
+        Key key = Key.of(subscription.service(), client);
+        Lost before = lost.remove(key);
         int others = before == null || nowMs - before.lostAtMs() >= KEPT_MS ? 0 : before.count();
-        lost.put(key, new Lost(subscription, others + 1, nowMs, confirms));
+        SubscriberProgress last =
+                SubscriberProgress.of(State.DISCONNECTED, client, subscription.view(), subscription.sentRevision(), 0);
+        AtomicBoolean isCrashed =
+                crashes.computeIfAbsent(client, first -> new AtomicBoolean(first.ending() == CloseReason.ENDED));
+        int chars = key.service().length()
+                + last.clientId().length()
+                + last.address().length()
+                + last.app().length()
+                + last.view().length();
+
         keys.computeIfAbsent(key.service(), service -> new HashSet<>(2)).add(key);
-        size = lost.size();
+        lost.put(key, new Lost(last, others + 1, nowMs, confirms, isCrashed), chars, nowMs);
+        size = lost.keys().size();
     }
 
-    private void forget(Key key) {
-        if (lost.remove(key) != null) {
-            keys.computeIfPresent(key.service(), (service, all) -> {
-                all.remove(key);
-                return all.isEmpty() ? null : all;
-            });
+    private void unindex(Key key) {
+        keys.computeIfPresent(key.service(), (service, all) -> {
+            all.remove(key);
+            return all.isEmpty() ? null : all;
+        });
+    }
+
+    /** See {@link Fanouts#onCrashed}. */
+    synchronized void onCrashed(Client client) {
+        AtomicBoolean isCrashed = crashes.get(client);
+        if (isCrashed != null) {
+            isCrashed.set(true);
         }
     }
 
@@ -101,10 +134,12 @@ final class LostSubscribers {
         }
         returned.incrementAndGet();
         if (entry.count() == 1) {
-            forget(key);
-            size = lost.size();
+            lost.remove(key);
+            size = lost.keys().size();
         } else {
-            lost.put(key, new Lost(entry.last(), entry.count() - 1, entry.lostAtMs(), entry.confirms()));
+            lost.replace(
+                    key,
+                    new Lost(entry.last(), entry.count() - 1, entry.lostAtMs(), entry.confirms(), entry.isCrashed()));
         }
     }
 
@@ -131,29 +166,20 @@ final class LostSubscribers {
      */
     synchronized List<SubscriberProgress> of(ServiceName service, long waitStartMs, long nowMs) {
         forgetOld(nowMs);
-        size = lost.size();
+        size = lost.keys().size();
         List<SubscriberProgress> found = new ArrayList<>();
         for (Key key : keys.getOrDefault(service, Set.of())) {
             Lost entry = lost.get(key);
             if (entry != null
                     && !entry.hasCrashed()
                     && (nowMs - entry.lostAtMs() < KEPT_MS || entry.lostAtMs() > waitStartMs)) {
-                SubscriptionView last = entry.last();
-                SubscriberProgress progress = SubscriberProgress.of(
-                        State.DISCONNECTED, last.client(), last.view(), last.sentRevision(), nowMs - entry.lostAtMs());
-                found.addAll(Collections.nCopies(entry.count(), progress));
+                found.addAll(Collections.nCopies(entry.count(), entry.progress(nowMs)));
             }
         }
         return found;
     }
 
     private void forgetOld(long nowMs) {
-        while (!lost.isEmpty()) {
-            Map.Entry<Key, Lost> oldest = lost.entrySet().iterator().next();
-            if (nowMs - oldest.getValue().lostAtMs() < REMEMBERED_MS) {
-                return;
-            }
-            forget(oldest.getKey());
-        }
+        lost.removeBefore(nowMs - REMEMBERED_MS + 1);
     }
 }

@@ -233,6 +233,11 @@ public final class Outbox {
         subscriptions.clear();
         queue = null;
         fanout.slowConsumers().remove(stream);
+        if (unconfirmed != null) {
+            unconfirmed.giveUp();
+            unconfirmed = null;
+        }
+
         for (SubscriptionState subscription : remaining) {
             if (reason == CloseReason.LOST && subscription.kind() == SubscriptionKind.EXPLICIT) {
                 fanout.lost()
@@ -299,7 +304,10 @@ public final class Outbox {
             for (int i = 1; i < MAX_UNCONFIRMED && last.earlier != null; i++) {
                 last = last.earlier;
             }
-            last.earlier = null;
+            if (last.earlier != null) {
+                last.earlier.giveUp();
+                last.earlier = null;
+            }
         }
     }
 

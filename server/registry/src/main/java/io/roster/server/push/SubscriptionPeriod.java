@@ -41,6 +41,16 @@ public record SubscriptionPeriod(
                 state.sentRevision() < state.feed().latest().revision());
     }
 
+    /** The characters of its strings. */
+    int length() {
+        return service.length()
+                + clientId.length()
+                + address.length()
+                + application.length()
+                + consumer.zone().length()
+                + consumer.view().length();
+    }
+
     public boolean contains(long atMs) {
         return sinceMs <= atMs && atMs < untilMs;
     }

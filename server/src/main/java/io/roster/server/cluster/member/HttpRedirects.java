@@ -5,6 +5,8 @@ package io.roster.server.cluster.member;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.roster.server.client.Situation;
+import io.roster.server.core.model.Digest;
+import io.roster.server.core.model.TableSize;
 import io.roster.server.outcome.RegistryException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -20,12 +22,14 @@ public final class HttpRedirects {
     public static final long UNKNOWN_PERIOD = Long.MAX_VALUE;
 
     /** Beyond this many clients, the oldest are forgotten, and are asked again. */
-    private static final int MAX_CLIENTS = 100_000;
+    private static final int MAX_CLIENTS = TableSize.scaled(100_000);
 
     private final Supplier<Situation> situation;
     private final LongSupplier nowMs;
     private final int rejections;
-    private final Cache<Object, Series> clients =
+
+    /** By a digest of the client, which may have long strings. */
+    private final Cache<Long, Series> clients =
             CacheBuilder.newBuilder().maximumSize(MAX_CLIENTS).build();
 
     /** The requests of a client that have arrived here without a gap. */
@@ -41,7 +45,7 @@ public final class HttpRedirects {
     /**
      * Called for each request, before its response.
      *
-     * @param client equal for all requests of one client
+     * @param client its {@code toString} is equal for all requests of one client
      * @param periodMs how often it sends one. If one is missing, the client has used another member, and is asked again
      * @throws RegistryException UNAVAILABLE if the client should try another member
      */
@@ -51,12 +55,12 @@ public final class HttpRedirects {
             if (clients.size() > 0) {
                 clients.invalidateAll();
             }
-        } else if (count(client, periodMs) <= rejections) {
+        } else if (count(Digest.ofText(client.toString()), periodMs) <= rejections) {
             throw RegistryException.unavailable(reason + "; try another member, or repeat the request here");
         }
     }
 
-    private synchronized long count(Object client, long periodMs) {
+    private synchronized long count(long client, long periodMs) {
         long atMs = nowMs.getAsLong();
         Series series = clients.getIfPresent(client);
         long count = series == null || atMs - series.lastMs() > 1.5 * periodMs ? 1 : series.count() + 1;

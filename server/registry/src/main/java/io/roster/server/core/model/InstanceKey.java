@@ -43,6 +43,11 @@ public final class InstanceKey implements Comparable<InstanceKey> {
         return cluster;
     }
 
+    /** The characters of its host and its cluster. */
+    public int length() {
+        return ip.length() + cluster.length();
+    }
+
     /** This key with the {@link Host#canonical} spelling; the same object if it has that. */
     public InstanceKey canonical() {
         String host = Host.canonical(ip);

@@ -23,6 +23,11 @@ public record ServiceName(String namespace, String group, String name) implement
         return (hash ^ hash >>> 8) & (SliceDigests.SLICES - 1);
     }
 
+    /** The characters of its three parts. */
+    public int length() {
+        return namespace.length() + group.length() + name.length();
+    }
+
     /** The service with the same group and name in another namespace. */
     public ServiceName in(String otherNamespace) {
         return new ServiceName(otherNamespace, group, name);

@@ -17,12 +17,24 @@ public record View(Set<String> clusters, boolean healthyOnly) {
     /** The whole list. */
     public static final View ALL = new View(Set.of(), false);
 
+    /** The objects that hold one cluster take as much memory as so many characters. */
+    private static final int CLUSTER_CHARS = 40;
+
     public static View of(Collection<String> clusters, boolean healthyOnly) {
         return clusters.isEmpty() && !healthyOnly ? ALL : new View(new TreeSet<>(clusters), healthyOnly);
     }
 
     public boolean isAll() {
         return clusters.isEmpty() && !healthyOnly;
+    }
+
+    /** The size of its clusters, in characters; see {@link TableSize#bytesOf}. */
+    public int length() {
+        int length = 0;
+        for (String cluster : clusters) {
+            length += CLUSTER_CHARS + cluster.length();
+        }
+        return length;
     }
 
     boolean selects(String cluster) {

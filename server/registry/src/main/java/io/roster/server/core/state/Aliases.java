@@ -3,9 +3,9 @@
 package io.roster.server.core.state;
 
 import io.roster.server.client.Client;
+import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.InstanceKey;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,12 +21,20 @@ final class Aliases {
 
     private final Map<Address, Set<Registration>> claims = new ConcurrentHashMap<>();
 
-    /** The listed addresses of the last ones that were removed. Guarded by this. */
-    private final Deque<Address> ended = new ArrayDeque<>();
+    /**
+     * The listed addresses of the last ones that were removed, the oldest first. Hash codes take a twentieth of the memory.
+     * Guarded by this.
+     */
+    private int[] ended = new int[0];
 
     private record Address(String ip, int port) {
         Address(InstanceKey key) {
             this(key.ip(), key.port());
+        }
+
+        /** Unlike {@link #hashCode}, it differs for similar addresses. */
+        int digest() {
+            return Long.hashCode(Digest.mix(Digest.ofText(ip) + port));
         }
     }
 
@@ -51,10 +59,8 @@ final class Aliases {
         keys(claim)
                 .forEach(key -> claims.computeIfPresent(
                         new Address(key), (same, all) -> all.remove(claim) && all.isEmpty() ? null : all));
-        ended.add(new Address(claim.instance().key()));
-        if (ended.size() > MAX_ENDED) {
-            ended.remove();
-        }
+        ended = Arrays.copyOfRange(ended, ended.length < MAX_ENDED ? 0 : 1, ended.length + 1);
+        ended[ended.length - 1] = new Address(claim.instance().key()).digest();
     }
 
     /** All keys of a registration, the listed one first. */
@@ -69,6 +75,7 @@ final class Aliases {
 
     /** Whether an instance is listed at this address, or was a short time ago. */
     synchronized boolean knows(InstanceKey key) {
-        return !at(key).isEmpty() || ended.contains(new Address(key));
+        int digest = new Address(key).digest();
+        return !at(key).isEmpty() || Arrays.stream(ended).anyMatch(each -> each == digest);
     }
 }

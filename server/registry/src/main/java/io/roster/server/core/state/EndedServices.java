@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.state;
 
+import io.roster.server.core.model.RecentEntries;
 import io.roster.server.core.model.ServiceName;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.roster.server.core.model.TableSize;
 
 /**
  * The names of services that have ended by themselves lately, because their last instance was removed. In Nacos such a
@@ -14,17 +14,13 @@ final class EndedServices {
 
     private static final long KEPT_MS = 60_000;
 
-    /** Above this number, the oldest names are dropped. */
-    private static final int MAX_NAMES = 1_000;
+    /** Small enough for any heap. */
+    private static final TableSize SIZE = new TableSize(1_000, 300);
 
-    private final Map<ServiceName, Long> endedMs = new LinkedHashMap<>();
+    private final RecentEntries<ServiceName, Long> endedMs = new RecentEntries<>(SIZE, ServiceName::namespace);
 
     void add(ServiceName name, long nowMs) {
-        endedMs.remove(name);
-        endedMs.put(name, nowMs);
-        if (endedMs.size() > MAX_NAMES) {
-            endedMs.remove(endedMs.keySet().iterator().next());
-        }
+        endedMs.put(name, nowMs, name.length(), nowMs);
     }
 
     /** Forgets a name; returns whether its service has ended within the last minute. */

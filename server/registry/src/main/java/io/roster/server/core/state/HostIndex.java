@@ -28,7 +28,7 @@ final class HostIndex {
     private final RegistryShard shard;
     private final Map<String, Place> byPlace = new HashMap<>();
     private final Map<ServiceName, List<String>> placesOfService = new HashMap<>();
-    private final Set<ServiceName> changed = new HashSet<>();
+    private final NameSet changed = new NameSet();
 
     /** The services that were never read. Concurrent lookups share it, so each is read once. */
     private final Iterator<ServiceName> unread;
@@ -70,10 +70,9 @@ final class HostIndex {
         return "from " + host;
     }
 
-    /** Returns how many services are marked. */
-    int onChanged(ServiceName name) {
-        changed.add(name);
-        return changed.size();
+    /** Marks a service. Returns false if too many are marked. */
+    boolean onChanged(ServiceName name) {
+        return changed.add(name);
     }
 
     /** Visits each service with its instances at these places. */
@@ -110,7 +109,7 @@ final class HostIndex {
                 unread,
                 this::read,
                 () -> index.inSlices(
-                        shard, List.copyOf(changed).iterator(), name -> changed.contains(name) ? read(name) : 1, done));
+                        shard, changed.copy().iterator(), name -> changed.contains(name) ? read(name) : 1, done));
     }
 
     private int read(ServiceName name) {

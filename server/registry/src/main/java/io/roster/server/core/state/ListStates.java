@@ -6,6 +6,7 @@ import io.roster.server.client.EarlierState;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ListState;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TableSize;
 import io.roster.server.outcome.RegistryException;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +26,7 @@ public final class ListStates {
     private static final long STALE_RETRY_MS = 1_000;
 
     /** Limits the memory at a first start. Further sessions count as those of an earlier run, which is the safe side. */
-    private static final int MAX_SESSIONS = 100_000;
+    private static final int MAX_SESSIONS = TableSize.scaled(100_000);
 
     /**
      * What this server knows of the other members.

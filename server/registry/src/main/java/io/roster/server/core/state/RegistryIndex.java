@@ -3,6 +3,7 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TableSize;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.text.Host;
 import java.util.ArrayList;
@@ -29,8 +30,11 @@ public final class RegistryIndex {
     /** Services and registrations in one slice: about a millisecond. */
     private static final int SLICE = 4_000;
 
-    /** At about 400 bytes for each registration, the hosts take a fifth of the heap. A larger registry is scanned. */
-    private static final long MAX_CLAIMS = Runtime.getRuntime().maxMemory() / 2_000;
+    /**
+     * At about 400 bytes for each registration, the hosts take a fifth of a large heap. A larger registry is scanned.
+     */
+    private static final long MAX_CLAIMS =
+            TableSize.scaled((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 2_000));
 
     private final Registry registry;
     private final Map<RegistryShard, ShardIndex> shards = new ConcurrentHashMap<>();

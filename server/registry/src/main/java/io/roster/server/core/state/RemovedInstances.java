@@ -6,6 +6,7 @@ import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
+import io.roster.server.core.model.TableSize;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,8 +21,8 @@ import java.util.stream.Stream;
  */
 public final class RemovedInstances {
 
-    /** About 2 MB with usual names. Consumers drop further instances only when the lists are complete. */
-    private static final int MAX = 10_000;
+    /** Consumers drop further instances only when the lists are complete. */
+    private static final TableSize SIZE = TableSize.of(10_000, 200);
 
     /** Limits what a message carries in addition to its list. */
     private static final int MAX_PER_SERVICE = 1_000;
@@ -29,7 +30,7 @@ public final class RemovedInstances {
     private final Map<ServiceName, List<InstanceKey>> keys = new ConcurrentHashMap<>();
     private volatile Consumer<ServiceName> listener = service -> {};
     private volatile boolean isClosed;
-    private int count;
+    private long bytes;
 
     RemovedInstances() {}
 
@@ -71,11 +72,11 @@ public final class RemovedInstances {
 
     private synchronized boolean put(ServiceName service, InstanceKey key) {
         List<InstanceKey> known = of(service);
-        if (isClosed || count >= MAX || known.size() >= MAX_PER_SERVICE || known.contains(key)) {
+        if (isClosed || bytes >= SIZE.maxBytes() || known.size() >= MAX_PER_SERVICE || known.contains(key)) {
             return false;
         }
         keys.put(service, Stream.concat(known.stream(), Stream.of(key)).toList());
-        count++;
+        bytes += SIZE.bytesOf(service.length() + key.length());
         return true;
     }
 

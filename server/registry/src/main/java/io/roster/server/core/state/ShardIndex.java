@@ -3,12 +3,9 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.model.ServiceName;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +18,6 @@ final class ShardIndex {
     /** Each change is noted once for each filter. */
     private static final int MAX_FILTERS = 16;
 
-    /** Of one filter, and of the changes that the hosts lack. With more, an index saves little. */
-    private static final int MAX_SERVICES = 20_000;
-
     private final RegistryIndex index;
     private final RegistryShard shard;
 
@@ -35,18 +29,10 @@ final class ShardIndex {
 
     /** The services that passed a filter or have changed since. */
     private static final class Candidates {
-        private final Set<ServiceName> names = new HashSet<>();
+        private final NameSet names = new NameSet();
         private boolean isComplete;
+        private boolean isFull;
         private boolean isUsed;
-
-        /** Returns false if there are too many. */
-        boolean add(ServiceName name) {
-            if (names.size() == MAX_SERVICES) {
-                return false;
-            }
-            names.add(name);
-            return true;
-        }
     }
 
     ShardIndex(RegistryIndex index, RegistryShard shard) {
@@ -57,9 +43,9 @@ final class ShardIndex {
 
     void onChanged(ServiceName name) {
         if (!filters.isEmpty()) {
-            filters.values().removeIf(each -> !each.add(name));
+            filters.values().removeIf(each -> !each.names.add(name));
         }
-        if (hosts != null && hosts.onChanged(name) > MAX_SERVICES) {
+        if (hosts != null && !hosts.onChanged(name)) {
             hosts = null;
         }
     }
@@ -80,7 +66,7 @@ final class ShardIndex {
             filters.remove(filters.keySet().iterator().next());
         }
         Iterator<ServiceName> names = candidates.isComplete
-                ? List.copyOf(candidates.names).iterator()
+                ? candidates.names.copy().iterator()
                 : shard.services().heldNames().iterator();
         index.inSlices(
                 shard,
@@ -93,7 +79,8 @@ final class ShardIndex {
                     }
                     ScannedService service = new ScannedService(shard, state, null);
                     if (filter.test(service)) {
-                        if (!candidates.add(name)) {
+                        if (!candidates.isFull && !candidates.names.add(name)) {
+                            candidates.isFull = true;
                             filters.remove(key, candidates);
                         }
                         visitor.accept(service);

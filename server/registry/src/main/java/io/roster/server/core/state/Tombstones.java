@@ -4,13 +4,12 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.command.Tombstone;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.RecentEntries;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TableSize;
 import io.roster.server.loop.EventLoop;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +22,18 @@ public final class Tombstones {
     /** The longest startup grace by default: no server keeps an absent client for longer. */
     private static final long KEPT_MS = 600_000;
 
-    /** About 5 MB with usual names. The oldest are dropped. */
-    private static final int MAX_INSTANCES = 10_000;
+    /** An entry has the tombstones of one instance. */
+    private static final TableSize SIZE = TableSize.of(10_000, 500);
 
     private static final int MAX_PER_INSTANCE = 4;
 
     private record Place(ServiceName service, InstanceKey key) {}
 
-    private record Entry(List<Tombstone> newestFirst, long addedMs) {}
-
     private final EventLoop loop;
-    private final Map<Place, Entry> oldestFirst = new LinkedHashMap<>();
+
+    /** The tombstones of each instance, the newest first. */
+    private final RecentEntries<Place, List<Tombstone>> places =
+            new RecentEntries<>(SIZE, place -> place.service().namespace());
 
     Tombstones(EventLoop loop) {
         this.loop = loop;
@@ -41,21 +41,18 @@ public final class Tombstones {
 
     /** Those of an instance. */
     public List<Tombstone> of(ServiceName service, InstanceKey key) {
-        Entry entry = oldestFirst.isEmpty() ? null : oldestFirst.get(new Place(service, key));
-        return entry == null ? List.of() : entry.newestFirst();
+        List<Tombstone> all = places.keys().isEmpty() ? null : places.get(new Place(service, key));
+        return all == null ? List.of() : all;
     }
 
     /** Visits each instance that has one, or has {@linkplain #addMove moved}. */
     public void forEach(BiConsumer<ServiceName, InstanceKey> visitor) {
-        oldestFirst.keySet().forEach(place -> visitor.accept(place.service(), place.key()));
+        places.keys().forEach(place -> visitor.accept(place.service(), place.key()));
     }
 
     /** Drops those that are too old. */
     public void trim() {
-        Iterator<Entry> entries = oldestFirst.values().iterator();
-        while (entries.hasNext() && loop.nowMs() - entries.next().addedMs() > KEPT_MS) {
-            entries.remove();
-        }
+        places.removeBefore(loop.nowMs() - KEPT_MS);
     }
 
     /** That of a client, or null. */
@@ -72,11 +69,11 @@ public final class Tombstones {
     /** Adds one and returns true, unless the same or a later one of its client is known. */
     boolean add(ServiceName service, Tombstone added) {
         Place place = new Place(service, added.claim().key());
-        Entry before = oldestFirst.get(place);
+        List<Tombstone> before = places.get(place);
         List<Tombstone> all = new ArrayList<>(1);
         all.add(added);
         if (before != null) {
-            for (Tombstone known : before.newestFirst()) {
+            for (Tombstone known : before) {
                 boolean isOfClient = known.claim().equals(added.claim());
                 if (isOfClient && !added.isAfter(known)) {
                     return false;
@@ -95,10 +92,10 @@ public final class Tombstones {
     }
 
     private void put(Place place, List<Tombstone> all) {
-        oldestFirst.remove(place);
-        oldestFirst.put(place, new Entry(all, loop.nowMs()));
-        if (oldestFirst.size() > MAX_INSTANCES) {
-            oldestFirst.remove(oldestFirst.keySet().iterator().next());
+        int chars = place.service().length() + place.key().length();
+        for (Tombstone each : all) {
+            chars += each.claim().clientId().length() + each.claim().key().length();
         }
+        places.put(place, all, chars, loop.nowMs());
     }
 }

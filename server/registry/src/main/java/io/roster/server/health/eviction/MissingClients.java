@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +71,7 @@ public final class MissingClients {
     private final ActiveChecks probes;
     private final EvictionRule rule;
     private final BooleanSupplier isStartupEndedEarly;
+    private final Consumer<Client> onCrashed;
     private final EventLoop loop;
     private final MassDisconnects massDisconnects;
     private final TakenAddresses taken;
@@ -86,18 +88,21 @@ public final class MissingClients {
      * Creates an object that watches no client yet.
      *
      * @param isStartupEndedEarly whether an operator has ended the startup grace
+     * @param onCrashed gets each client that has ended because its process has crashed
      */
     public MissingClients(
             Registry registry,
             ClientManager clients,
             ActiveChecks probes,
             EvictionRule rule,
-            BooleanSupplier isStartupEndedEarly) {
+            BooleanSupplier isStartupEndedEarly,
+            Consumer<Client> onCrashed) {
         this.registry = registry;
         this.clients = clients;
         this.probes = probes;
         this.rule = rule;
         this.isStartupEndedEarly = isStartupEndedEarly;
+        this.onCrashed = onCrashed;
         this.loop = registry.shards().get(0).loop();
         this.massDisconnects = new MassDisconnects(registry);
         this.taken = new TakenAddresses(registry);
@@ -383,6 +388,9 @@ public final class MissingClients {
 
     private void evict(MissingClient each, CloseReason reason, String message) {
         if (clients.endMissing(each.client, each.absence, reason, message)) {
+            if (reason == CloseReason.ENDED) {
+                onCrashed.accept(each.client);
+            }
             registry.release(each.client, reason);
         }
     }

@@ -9,6 +9,7 @@ import io.roster.server.core.model.CheckedNetworks;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.MigrationMarks;
+import io.roster.server.core.model.TableSize;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.core.state.ScannedService;
@@ -40,12 +41,12 @@ public final class AddressDoctor {
     private static final Logger log = LoggerFactory.getLogger(AddressDoctor.class);
 
     /** The most clients with each kind of problem. */
-    private static final int MAX_CLIENTS = 1_000;
+    private static final int MAX_CLIENTS = TableSize.scaled(1_000);
 
     /** A client with more instances registers them for other programs. */
     private static final int MAX_OWN = 100;
 
-    /** While a table is full, ended clients are removed from it for one of so many new ones. */
+    /** Each new client removes the ended ones from a table. While it is full, only one of so many does. */
     private static final int REFUSALS_PER_CLEANING = 100;
 
     private static final Comparator<AddressProblem> ORDER = Comparator.comparing(
@@ -131,7 +132,7 @@ public final class AddressDoctor {
     }
 
     private boolean hasRoom(Map<Client, ?> table) {
-        if (table.size() >= MAX_CLIENTS && refusals.getAndIncrement() % REFUSALS_PER_CLEANING == 0) {
+        if (table.size() < MAX_CLIENTS || refusals.getAndIncrement() % REFUSALS_PER_CLEANING == 0) {
             table.keySet().removeIf(client -> client.registrationCount() == 0);
         }
         return table.size() < MAX_CLIENTS;
