@@ -27,8 +27,17 @@ public final class DerivedValues {
     private volatile Object @Nullable [] entries;
 
     /** The value of a key; computed now if it is not cached. Keys are compared with {@code equals}. */
-    @SuppressWarnings("unchecked")
     public <T> T get(Object key, Supplier<T> compute) {
+        return get(key, compute, LARGE_BYTES);
+    }
+
+    /** The same for a value that the JVM may drop whatever its size. */
+    <T> T getSoftly(Object key, Supplier<T> compute) {
+        return get(key, compute, 0);
+    }
+
+    @SuppressWarnings("unchecked")
+    private <T> T get(Object key, Supplier<T> compute, int softFromBytes) {
         Object[] cached = entries;
         if (cached != null) {
             for (int i = 0; i < cached.length; i += 2) {
@@ -45,7 +54,8 @@ public final class DerivedValues {
             }
         }
         T computed = compute.get();
-        put(key, computed);
+        int bytes = computed instanceof LargeValue large ? large.bytes() : 0;
+        put(key, bytes >= softFromBytes ? new SoftReference<>(computed) : computed);
         return computed;
     }
 
@@ -64,8 +74,7 @@ public final class DerivedValues {
             System.arraycopy(cached, 0, changed, 0, length);
         }
         changed[at] = key;
-        changed[at + 1] =
-                value instanceof LargeValue large && large.bytes() >= LARGE_BYTES ? new SoftReference<>(value) : value;
+        changed[at + 1] = value;
         entries = changed;
     }
 }

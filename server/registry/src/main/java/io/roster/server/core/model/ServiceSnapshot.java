@@ -3,6 +3,7 @@
 package io.roster.server.core.model;
 
 import io.roster.server.loop.RisingClock;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,8 +44,8 @@ public final class ServiceSnapshot {
     /** The latest result of {@link #validAtMs}; negative since there is a next list. */
     private final AtomicLong validAtMs;
 
-    /** The values for partial views; null until there is one. */
-    private volatile @Nullable DerivedValues partial;
+    /** The values for partial views; null until there is one. Any reader can add views, so the JVM may drop them. */
+    private volatile @Nullable SoftReference<DerivedValues> partial;
 
     ServiceSnapshot(
             ServiceName service,
@@ -247,11 +248,12 @@ public final class ServiceSnapshot {
         if (view.isAll()) {
             return derived;
         }
-        DerivedValues present = partial;
+        SoftReference<DerivedValues> kept = partial;
+        DerivedValues present = kept == null ? null : kept.get();
         if (present == null) {
             // Two threads may both create one; then some values are computed twice.
             present = new DerivedValues();
-            partial = present;
+            partial = new SoftReference<>(present);
         }
         return present;
     }
@@ -345,6 +347,11 @@ public final class ServiceSnapshot {
         return zone;
     }
 
+    /** The memory that the differences from earlier revisions take, by estimate. */
+    public long logBytes() {
+        return changes == null ? 0 : changes.bytes();
+    }
+
     /** The newest of the latest revisions before this one whose list had this digest; -1 if there is none. */
     public long earlierRevisionWith(long listDigest) {
         return changes == null ? -1 : changes.revisionWith(listDigest);
@@ -359,7 +366,12 @@ public final class ServiceSnapshot {
         if (changes == null || older >= revision) {
             return null;
         }
-        return derived(view).get(new DiffKey(older, view), () -> new CachedDiff(computeDiff(older, view))).diff;
+        DiffKey key = new DiffKey(older, view);
+        Supplier<CachedDiff> compute = () -> new CachedDiff(computeDiff(older, view));
+        // A subscriber can name many revisions, and each difference keeps its encodings.
+        return older == revision - 1
+                ? derived(view).get(key, compute).diff
+                : derived(view).getSoftly(key, compute).diff;
     }
 
     /** The key of a difference in the cache. */
@@ -422,14 +434,14 @@ public final class ServiceSnapshot {
      *
      * @param changed the changes that the batch made
      * @param all returns all visible instances after the batch, in any order; called now or not at all
-     * @param keepLog whether subscribers may ask for the difference from this revision or an earlier one
+     * @param maxLogBytes the memory for the differences from earlier revisions; 0 if no subscriber may ask for them
      */
     public ServiceSnapshot next(
             BatchDelta changed,
             Supplier<Instance[]> all,
             ServiceSettings settings,
             boolean nowSelfPreserving,
-            boolean keepLog,
+            long maxLogBytes,
             RisingClock clock) {
         return new ServiceSnapshot(
                 service,
@@ -447,8 +459,8 @@ public final class ServiceSnapshot {
                         || healthy < instances.size()
                         || settings.policy().sameZone() > 0,
                 // A subscriber that returns with an earlier revision may have had only its zone.
-                keepLog && sameZone == settings.policy().sameZone()
-                        ? ChangeLog.of(revision + 1, changed.keys(), digest, changes)
+                maxLogBytes > 0 && sameZone == settings.policy().sameZone()
+                        ? ChangeLog.of(revision + 1, changed.keys(), digest, changes, maxLogBytes)
                         : null);
     }
 

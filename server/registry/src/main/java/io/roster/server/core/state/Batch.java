@@ -51,6 +51,7 @@ final class Batch implements ServiceObserver {
     private final Consumer<ServiceState> afterwards;
     private final SliceDigests own;
     private final RecentChanges history;
+    private final ChangeLogs logs;
     private final RemovedInstances removed;
     private final UnsavedInstances unsavedOwn;
     private final UnsavedInstances unsavedReplicas;
@@ -97,12 +98,14 @@ final class Batch implements ServiceObserver {
             SliceDigests own,
             RemovedInstances removed,
             RecentChanges history,
+            ChangeLogs logs,
             UnsavedInstances unsavedOwn,
             UnsavedInstances unsavedReplicas,
             Consumer<ServiceState> afterwards) {
         this.unsavedOwn = unsavedOwn;
         this.unsavedReplicas = unsavedReplicas;
         this.history = history;
+        this.logs = logs;
         this.removed = removed;
         this.own = own;
         this.loop = loop;
@@ -203,6 +206,10 @@ final class Batch implements ServiceObserver {
             digests.remove(claim.service().slice(), claim.digest());
         }
         reportOwn(claim);
+        CheckListener listener = checkListener;
+        if (listener != null) {
+            listener.onRemoved(claim);
+        }
     }
 
     /** The digests that include a claim; null for persistent instances. */
@@ -236,6 +243,7 @@ final class Batch implements ServiceObserver {
     @Override
     public void onPublished(ServiceState service, BatchDelta delta) {
         history.add(service, delta);
+        logs.onPublished(service);
     }
 
     @Override
@@ -354,7 +362,7 @@ final class Batch implements ServiceObserver {
      */
     private boolean publish(ServiceState service, long loggedSinceMs) {
         try {
-            return service.list().publish(service.list().isSubscribedSince(loggedSinceMs));
+            return service.list().publish(service.list().isSubscribedSince(loggedSinceMs) ? logs.maxBytesOf(service) : 0);
         } catch (RuntimeException | Error failure) {
             counters.failures.incrementAndGet();
             log.error("the changes of {} cannot be published; its list will be rebuilt", service.name(), failure);

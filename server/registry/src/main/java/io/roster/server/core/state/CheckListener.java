@@ -13,6 +13,9 @@ public interface CheckListener {
     /** A persistent instance or one of this server's clients was registered, or has changed. */
     void onRegistered(Registration claim);
 
+    /** A registration was removed. The same command may still add another one in its place. */
+    void onRemoved(Registration claim);
+
     /** The settings of a service or one of its overrides have changed. */
     void onConfigured(ServiceName service);
 

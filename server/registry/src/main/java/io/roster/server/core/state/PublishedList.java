@@ -42,6 +42,9 @@ final class PublishedList {
     /** See {@link CallerLists#hiddenChangedAtMs}. Any thread. */
     volatile long hiddenChangedAtMs;
 
+    /** The memory of its change log. Only {@link ChangeLogs} uses it. */
+    long logBytes;
+
     private volatile ServiceSnapshot published;
 
     PublishedList(ServiceState service, ServiceSnapshot published, ServiceObserver observer) {
@@ -105,10 +108,10 @@ final class PublishedList {
     /**
      * Publishes the list if consumers would see a difference.
      *
-     * @param keepLog whether a subscriber may ask for the changes since an earlier revision
+     * @param maxLogBytes see {@link ServiceSnapshot#next}
      * @return whether a list was published
      */
-    boolean publish(boolean keepLog) {
+    boolean publish(long maxLogBytes) {
         service.updateFallbacks();
         if (slowStarts != null && unpublished != null) {
             slowStarts.update(unpublished);
@@ -129,7 +132,7 @@ final class PublishedList {
                 || before.differsWith(service.settings())
                 || before.isSelfPreserving() != isSelfPreserving) {
             published = before.next(
-                    delta, service::visible, service.settings(), isSelfPreserving, keepLog, observer.clock());
+                    delta, service::visible, service.settings(), isSelfPreserving, maxLogBytes, observer.clock());
         }
         factChanges(published.revision(), this::onChanged);
         if (published.revision() == before.revision()) {

@@ -89,6 +89,7 @@ public final class RegistryShard {
         }
         this.savedRemovals = new SavedRemovals(loop, unsaved(UnsavedInstances.Kind.ENDED));
         this.failures = new CheckFailures(this, limits.checked());
+        ChangeLogs logs = new ChangeLogs(ChangeLogs.MAX_BYTES);
         this.batch = new Batch(
                 loop,
                 clock,
@@ -98,6 +99,7 @@ public final class RegistryShard {
                 own,
                 removed,
                 new RecentChanges(RecentChanges.MAX_BYTES, System.currentTimeMillis()),
+                logs,
                 unsaved(UnsavedInstances.Kind.OWN),
                 unsaved(UnsavedInstances.Kind.REPLICAS),
                 this::dropIfUnused);
@@ -108,6 +110,7 @@ public final class RegistryShard {
                 traffic.addresses(),
                 counters,
                 new ServiceDirectory(limits, counters, namesListeners, batch, loop::nowMs, epoch),
+                logs,
                 eurekaIds,
                 removed,
                 epoch);

@@ -15,6 +15,7 @@ final class ShardState {
     final ServiceDirectory services;
     private final EndedServices ended = new EndedServices();
 
+    private final ChangeLogs logs;
     final Claims claims;
     final RemovedInstances removed;
     final RemoteClaims remoteClaims;
@@ -30,6 +31,7 @@ final class ShardState {
             AddressRules rules,
             RegistryCounters counters,
             ServiceDirectory services,
+            ChangeLogs logs,
             EurekaIds eurekaIds,
             RemovedInstances removed,
             long epoch) {
@@ -38,6 +40,7 @@ final class ShardState {
 
         this.counters = counters;
         this.services = services;
+        this.logs = logs;
         this.removed = removed;
 
         this.claims = new Claims(loop, clock, limits, counters, eurekaIds, removed, epoch);
@@ -73,6 +76,7 @@ final class ShardState {
         if (service.list().listeners().isEmpty() && services.drop(service)) {
             heartbeats.services().remove(service);
             selfPreservation.forget(service);
+            logs.onDropped(service);
         }
     }
 }

@@ -3,10 +3,10 @@
 package io.roster.server.health.probe;
 
 import io.roster.server.loop.EventLoop;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,21 +22,30 @@ final class CheckTimer {
 
     private final EventLoop loop;
 
-    /** The tasks of each tick that has some. */
-    private final Map<Long, List<Task>> ticks = new HashMap<>();
+    /** The ticks that have tasks. */
+    private final Map<Long, Tick> ticks = new HashMap<>();
 
-    private static final class Task implements EventLoop.Timer {
+    private record Tick(EventLoop.Timer timer, Set<Task> tasks) {}
 
+    private final class Task implements EventLoop.Timer {
+        private final long tick;
         private final Runnable action;
         private boolean isCancelled;
 
-        private Task(Runnable action) {
+        private Task(long tick, Runnable action) {
+            this.tick = tick;
             this.action = action;
         }
 
+        /** Leaves nothing behind, because the tick may be an hour away. */
         @Override
         public void cancel() {
             isCancelled = true;
+            Tick planned = ticks.get(tick);
+            if (planned != null && planned.tasks().remove(this) && planned.tasks().isEmpty()) {
+                planned.timer().cancel();
+                ticks.remove(tick);
+            }
         }
 
         /** The failure of one task must not keep the others from running. */
@@ -59,19 +68,17 @@ final class CheckTimer {
     EventLoop.Timer after(long delayMs, Runnable action) {
         long nowMs = loop.nowMs();
         long tick = (nowMs + delayMs) / TICK_MS + 1;
-        Task task = new Task(action);
-        ticks.computeIfAbsent(tick, first -> {
-                    loop.after(tick * TICK_MS - nowMs, () -> run(tick));
-                    return new ArrayList<>();
-                })
-                .add(task);
+        Task task = new Task(tick, action);
+        Tick planned = ticks.computeIfAbsent(
+                tick, first -> new Tick(loop.after(tick * TICK_MS - nowMs, () -> run(tick)), new LinkedHashSet<>(2)));
+        planned.tasks().add(task);
         return task;
     }
 
     private void run(long tick) {
-        List<Task> tasks = ticks.remove(tick);
-        if (tasks != null) {
-            tasks.forEach(Task::run);
+        Tick due = ticks.remove(tick);
+        if (due != null) {
+            due.tasks().forEach(Task::run);
         }
     }
 }

@@ -40,7 +40,7 @@ final class ProbeTarget {
     /** Since when it has had its present health. */
     long sinceMs;
 
-    /** The client whose registration was the newest when the last check began. */
+    /** The client whose registration was the newest when the running check began. */
     @Nullable
     Client probed;
 

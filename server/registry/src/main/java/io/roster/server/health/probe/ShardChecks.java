@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.health.probe;
 
+import io.roster.server.client.Client;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
@@ -104,6 +105,19 @@ final class ShardChecks implements CheckListener {
             plan(claim.service(), claim.instance().key());
         }
         registered.accept(claim);
+    }
+
+    @Override
+    public void onRemoved(Registration claim) {
+        ProbeTarget target = targets.isEmpty() ? null : find(claim.service(), claim.instance().key());
+        if (target != null) {
+            // The target refers to the registration, and its next check may be an hour away.
+            loop.execute(() -> {
+                if (!target.isRemoved) {
+                    checked(target);
+                }
+            });
+        }
     }
 
     @Override
@@ -314,12 +328,14 @@ final class ShardChecks implements CheckListener {
         target.last = result;
         target.lastMs = loop.nowMs();
         target.skipped = "";
+        Client probed = target.probed;
+        target.probed = null;
         CheckedInstance instance = target.isRemoved ? null : checked(target);
         if (instance == null) {
             return;
         }
         scheduleNext(target);
-        if (!instance.claim().client().equals(target.probed)) {
+        if (!instance.claim().client().equals(probed)) {
             // Another client has registered the instance since the check began: the result is about another program.
             target.history.clear();
             return;

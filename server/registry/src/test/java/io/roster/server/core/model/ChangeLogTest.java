@@ -63,10 +63,19 @@ class ChangeLogTest {
         }
     }
 
+    @Test
+    void keepsOnlyTheNewestRevisionsThatFit() {
+        ChangeLog log = Objects.requireNonNull(ChangeLog.of(21, new InstanceKey[] {key(21)}, 0, log(1, 20), 1_000));
+
+        assertThat(log.bytes()).isLessThanOrEqualTo(1_000);
+        assertThat(log.changedSince(19, ANY_NUMBER)).containsExactlyInAnyOrder(key(20), key(21));
+        assertThat(log.changedSince(10, ANY_NUMBER)).isNull();
+    }
+
     private static ChangeLog log(int first, int last) {
         @Nullable ChangeLog log = null;
         for (int revision = first; revision <= last; revision++) {
-            log = ChangeLog.of(revision, new InstanceKey[] {key(revision)}, DIGEST + revision, log);
+            log = ChangeLog.of(revision, new InstanceKey[] {key(revision)}, DIGEST + revision, log, Long.MAX_VALUE);
         }
         return Objects.requireNonNull(log);
     }

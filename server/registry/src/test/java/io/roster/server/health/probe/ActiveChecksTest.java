@@ -141,6 +141,20 @@ class ActiveChecksTest {
     }
 
     @Test
+    void aCheckWithALongIntervalEndsWithItsInstance() {
+        prober.start(persistent, CheckPeers.NONE);
+        int timers = node.timers();
+        provider.registers("orders", at(A, check("tcp;interval=1h")));
+        node.advance(5_000);
+
+        provider.deregisters("orders", A);
+        node.settle();
+
+        assertThat(node.node().activeChecks().stats().instances()).isZero();
+        assertThat(node.timers()).isEqualTo(timers);
+    }
+
+    @Test
     void regularChecksResetTheirConnections() {
         prober.start(persistent, CheckPeers.NONE);
         persistent.register("db", A);
