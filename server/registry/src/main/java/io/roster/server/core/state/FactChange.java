@@ -3,9 +3,11 @@
 package io.roster.server.core.state;
 
 import io.roster.server.core.model.Budget;
+import io.roster.server.core.model.EurekaFields;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
+import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceFacts;
 import io.roster.server.core.model.ServiceSettings;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +47,10 @@ public sealed interface FactChange {
                 return BYTES;
             }
             InstanceOverride override = before.override();
+            EurekaFields eureka = before.instance().eureka();
             return 4 * BYTES
                     + (int) Budget.bytes(before.instance().metadata())
+                    + (eureka == null ? 0 : Character.BYTES * eureka.length())
                     + (override == null || override.metadata() == null ? 0 : (int) Budget.bytes(override.metadata()));
         }
     }
@@ -55,11 +59,7 @@ public sealed interface FactChange {
     record OfSettings(long atMs, long revision, ServiceSettings before) implements FactChange {
         @Override
         public int bytes() {
-            long clusters = before.clusters().values().stream()
-                    .mapToLong(each -> Budget.bytes(each.metadata()))
-                    .sum();
-            long metadata = before.declared() == null ? 0 : Budget.bytes(before.declared());
-            return (int) (4 * BYTES + clusters + metadata + Budget.bytes(before.selector()));
+            return (int) (4 * BYTES + MemoryLimits.of(before));
         }
     }
 }

@@ -5,6 +5,7 @@ package io.roster.server.core.state;
 import io.roster.server.client.ClientInfo;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.VisibleInstance;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ public record ListChange(
 
     private static final int BYTES = 120;
 
+    /** Labels up to this size are not counted, because many changes share one client. */
+    private static final long USUAL_LABEL_BYTES = 2_000;
+
     /**
      * A change in the list that was just published.
      *
@@ -53,7 +57,16 @@ public record ListChange(
                 reason,
                 claim == null ? "" : claim.client().id(),
                 claim == null ? null : claim.client().info(),
-                // One of both instances is often used elsewhere, too.
-                claim == null ? BYTES : BYTES + (int) claim.bytes());
+                (int) (BYTES + bytesOf(before, after.instance(), claim)));
+    }
+
+    private static long bytesOf(@Nullable Instance before, @Nullable Instance after, @Nullable Registration claim) {
+        if (claim == null) {
+            return before == null ? 0 : MemoryLimits.of(before);
+        }
+
+        // One of both instances is often used elsewhere, too.
+        long bytes = before == null || after == null ? claim.bytes() : Math.max(claim.bytes(), MemoryLimits.of(before));
+        return bytes + Math.max(0, MemoryLimits.of(claim.client().info().labels()) - USUAL_LABEL_BYTES);
     }
 }

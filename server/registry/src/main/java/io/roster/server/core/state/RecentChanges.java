@@ -140,6 +140,48 @@ final class RecentChanges {
             return more;
         }
 
+        /** Keeps only the newest changes that fit into so many bytes, and returns how many bytes more are used. */
+        private long shrink(long maxBytes) {
+            long before = bytes + factBytes;
+            shrinkList(maxBytes / 2);
+            shrinkFacts(maxBytes / 2);
+            return bytes + factBytes - before;
+        }
+
+        private void shrinkList(long maxBytes) {
+            ServiceHistory all = copy();
+            List<ListChange> changes = all.changes();
+            int kept = 0;
+            long keptBytes = 0;
+            while (kept < changes.size() && keptBytes + changes.get(kept).bytes() <= maxBytes) {
+                keptBytes += changes.get(kept++).bytes();
+            }
+
+            knownSinceMs = kept < changes.size()
+                    ? Math.max(all.knownSinceMs(), changes.get(kept).atMs())
+                    : all.knownSinceMs();
+            ring = new ListChange[2];
+            added = 0;
+            bytes = 0;
+            for (int i = kept - 1; i >= 0; i--) {
+                add(changes.get(i));
+            }
+        }
+
+        private void shrinkFacts(long maxBytes) {
+            int first = factCount;
+            factBytes = 0;
+            while (first > 0 && factBytes + facts[first - 1].bytes() <= maxBytes) {
+                factBytes += facts[--first].bytes();
+            }
+
+            if (first > 0) {
+                factsKnownSinceMs = facts[first - 1].atMs();
+                facts = Arrays.copyOfRange(facts, first, Math.max(factCount, first + 2));
+                factCount -= first;
+            }
+        }
+
         private List<FactChange> facts() {
             return Arrays.asList(facts).subList(0, factCount);
         }
@@ -207,7 +249,7 @@ final class RecentChanges {
         for (int i = saved.changes().size() - 1; i >= 0; i--) {
             bytes += changes.add(saved.changes().get(i));
         }
-        forgetOldest();
+        makeRoom(changes);
     }
 
     /** Copies the changes of all services, in slices. */
@@ -239,7 +281,7 @@ final class RecentChanges {
             changes.knownSinceMs = service.list().snapshot().publishedAtMs();
         }
         changes.isInUse = true;
-        forgetOldest();
+        makeRoom(changes);
     }
 
     /** The facts of a service have changed, whether or not its list has. */
@@ -254,7 +296,7 @@ final class RecentChanges {
             forgottenMs = Math.max(forgottenMs, changes.factsKnownSinceMs);
         }
         changes.isInUse = true;
-        forgetOldest();
+        makeRoom(changes);
     }
 
     ServicePast.Level level(ServiceName name, @Nullable ServiceState service, Zones zones) {
@@ -289,7 +331,16 @@ final class RecentChanges {
         return new Histories.Horizon(startMs, forgottenMs);
     }
 
-    private void forgetOldest() {
+    /** One service can use half of the memory. Beyond that, it loses its own older changes. */
+    private void makeRoom(Changes grown) {
+        if (grown.bytes + grown.factBytes > maxBytes / 2) {
+            long knownBeforeMs = grown.factsKnownSinceMs;
+            bytes += grown.shrink(maxBytes / 3);
+            if (grown.factsKnownSinceMs != knownBeforeMs) {
+                forgottenMs = Math.max(forgottenMs, grown.factsKnownSinceMs);
+            }
+        }
+
         for (int i = 0; i < MAX_SEARCHED && bytes > maxBytes && queue.size() > 1; i++) {
             Changes oldest = queue.remove();
             if (oldest.isInUse) {
@@ -314,13 +365,14 @@ final class RecentChanges {
         return services.computeIfAbsent(service, name -> {
             Changes added = new Changes(name, knownSinceMs);
             queue.add(added);
+            bytes += 2L * name.length();
             return added;
         });
     }
 
     private void forget(Changes changes) {
         services.remove(changes.service);
-        bytes -= changes.bytes + changes.factBytes;
+        bytes -= changes.bytes + changes.factBytes + 2L * changes.service.length();
         long lastMs = Math.max(
                 changes.added == 0 ? 0 : changes.newestFirst().get(0).atMs(),
                 changes.factCount == 0 ? 0 : changes.facts[changes.factCount - 1].atMs());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.core.model.BatchDelta;
 import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.VisibleInstance;
 import io.roster.server.fixture.HeartbeatClient;
@@ -14,6 +15,8 @@ import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.TestRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The recent changes of services. */
@@ -113,5 +116,46 @@ class HistoryTest {
         // The service refers to them until its next change.
         assertThat(first).isNotNull();
         assertThat(first == null ? null : first.newestFirst()).isEmpty();
+    }
+
+    @Test
+    void aServiceWithLargeChangesLosesItsOwnOlderOnes() {
+        RecentChanges changes = new RecentChanges(200_000, 1);
+        changes.start(1, 1);
+        StreamClient shop = node.provider("shop");
+        addRegistration(changes, shop, "quiet", Instance.of("10.0.0.1", 80));
+        for (int port = 1; port <= 40; port++) {
+            addRegistration(changes, shop, "busy", InstanceText.at("10.0.0.2:" + port, Map.of("k", "v".repeat(5_000))));
+        }
+
+        ServiceHistory busy = changes.of(InstanceText.service("busy"));
+        assertThat(busy.changes()).hasSizeBetween(3, 10);
+        assertThat(busy.changes().get(0).key().port()).isEqualTo(40);
+        assertThat(busy.knownSinceMs()).isGreaterThan(1);
+        assertThat(changes.of(InstanceText.service("quiet")).changes()).hasSize(1);
+    }
+
+    @Test
+    void largeFactsOfTheOnlyServiceAreDroppedToo() {
+        RecentChanges changes = new RecentChanges(200_000, 1);
+        changes.start(1, 1);
+        Instance large = InstanceText.at("10.0.0.2:80", Map.of("k", "v".repeat(5_000)));
+        ServiceState state = addRegistration(changes, node.provider("shop"), "busy", large);
+        InstanceFacts facts = state.facts().instances().get(0);
+        for (int atMs = 1; atMs <= 100; atMs++) {
+            changes.add(state, new FactChange.OfInstance(atMs, 1, large.key(), facts, ChangeReason.REGISTERED, "", ""));
+        }
+
+        assertThat(changes.horizon().forgottenMs()).isBetween(90L, 99L);
+    }
+
+    private ServiceState addRegistration(RecentChanges changes, StreamClient client, String name, Instance instance) {
+        client.registers(name, instance);
+        node.settle();
+        ServiceState state =
+                Objects.requireNonNull(node.registry().shards().get(0).find(InstanceText.service(name)));
+        state.history = null;
+        changes.add(state, BatchDelta.between(List.of(new VisibleInstance(instance.key(), null)), state::visible));
+        return state;
     }
 }
