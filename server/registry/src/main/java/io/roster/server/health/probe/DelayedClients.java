@@ -3,8 +3,10 @@
 package io.roster.server.health.probe;
 
 import io.roster.server.client.Client;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue of clients that leave it after a delay. It holds nothing but the clients, because there may be a million: they
@@ -13,7 +15,9 @@ import java.util.Queue;
 final class DelayedClients {
 
     private final long delayMs;
-    private final Queue<Client> clients = new ArrayDeque<>();
+
+    /** A client that ends meanwhile is not kept in memory. */
+    private final Queue<WeakReference<Client>> clients = new ArrayDeque<>();
 
     /** How many at the head of the queue may leave it. */
     private int ready;
@@ -32,7 +36,7 @@ final class DelayedClients {
             next = 1;
             nextMs = nowMs + delayMs;
         }
-        clients.add(client);
+        clients.add(new WeakReference<>(client));
     }
 
     /** Whether the delay of the first client has passed. */
@@ -45,10 +49,17 @@ final class DelayedClients {
         return ready > 0;
     }
 
-    /** Removes the first client. Its delay must have passed. */
+    /** Whether the first client has no registrations any more. Its delay must have passed. */
+    boolean isFirstIdle() {
+        Client first = clients.element().get();
+        return first == null || first.registrationCount() == 0;
+    }
+
+    /** Removes the first client. Its delay must have passed. Returns null if it is gone. */
+    @Nullable
     Client remove() {
         ready--;
-        return clients.remove();
+        return clients.remove().get();
     }
 
     boolean isEmpty() {

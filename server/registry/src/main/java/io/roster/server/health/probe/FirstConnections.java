@@ -89,8 +89,12 @@ final class FirstConnections {
         boolean isBusy = false;
         for (int attempt = 0; attempt < waiting.size(); attempt++) {
             DelayedClients clients = waiting.get(attempt);
-            while (clients.isReady(nowMs) && rate.reserveNow(nowMs)) {
-                connectSafely(clients.remove(), attempt);
+            // An idle client needs no connection. If it used the rate, short-lived clients would make the queue grow.
+            while (clients.isReady(nowMs) && (clients.isFirstIdle() || rate.reserveNow(nowMs))) {
+                Client client = clients.remove();
+                if (client != null) {
+                    connectSafely(client, attempt);
+                }
             }
             isBusy |= clients.isReady(nowMs);
         }

@@ -55,6 +55,20 @@ class LostClientsTest {
     }
 
     @Test
+    void clientsThatHaveLeftDoNotDelayTheFirstConnectionToOthers() {
+        for (int i = 0; i < 2_000; i++) {
+            StreamClient brief = connected("10.0.0.2:80");
+            node.settle();
+            brief.leaves();
+        }
+        connected(A);
+
+        node.advance(2_500);
+
+        assertThat(prober.probes()).containsExactly(A);
+    }
+
+    @Test
     void aBrokenConnectionCausesNoPush() {
         SubscriberClient subscriber = node.reader("s");
         subscriber.subscribes("orders");
