@@ -145,7 +145,7 @@ public final class FeedServer {
             loop(chosen).execute(() -> {
                 stream.send(FeedMessage.newBuilder().setStart(start.get()).build());
                 Follower created =
-                        new Follower(chosen.shard(), stream, message.getFollow().getEpoch());
+                        new Follower(chosen.shard(), stream, message.getFollow().getEpoch(), feeds.size());
                 if (chosen.add(member, created)) {
                     follower = created;
                     onFollower.accept(member, message.getFollow().getEpoch());

@@ -32,8 +32,14 @@ public final class Follower {
     /** If more instances of a service have changed, the whole service is sent. */
     private static final int MAX_CHANGES_PER_SERVICE = 10_000;
 
-    /** If more services have changed, the follower must start anew. */
-    private static final int MAX_CHANGED_SERVICES = 1_000_000;
+    /** The memory for the unsent changes of one member, in all shards together. Their instances may have ended. */
+    static final long MEMBER_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+    /** The least part of one shard: enough for the largest changes of two services. */
+    private static final long MIN_BYTES = 4 << 20;
+
+    /** The memory of a key or a service in {@link #changed}, without the service's name; by estimate. */
+    static final int ENTRY_BYTES = 200;
 
     /** A member that has answered within this time works. It is asked every second. */
     private static final long WORKS_MS = 2_500;
@@ -48,6 +54,11 @@ public final class Follower {
     private final Stream stream;
     private final long epoch;
     private final Map<ServiceName, Set<InstanceKey>> changed = new LinkedHashMap<>();
+
+    private long changedBytes;
+
+    /** Above this, the follower must start anew. The tombstones with which it starts always fit. */
+    private long maxBytes = Long.MAX_VALUE;
 
     /** The services that existed when the follower came and were not sent yet. */
     private final Deque<ServiceName> initial;
@@ -92,14 +103,16 @@ public final class Follower {
 
     /**
      * @param epoch the epoch of the member
+     * @param shards how many shards this server has
      */
-    Follower(RegistryShard shard, Stream stream, long epoch) {
+    Follower(RegistryShard shard, Stream stream, long epoch, int shards) {
         this.epoch = epoch;
         this.answeredMs = shard.loop().nowMs();
         this.shard = shard;
         this.stream = stream;
         this.initial = new ArrayDeque<>(shard.serviceNames());
         shard.tombstones().forEach(this::add);
+        this.maxBytes = changedBytes + Math.max(MIN_BYTES, MEMBER_BYTES / shards);
     }
 
     /** Whether it has received everything until now and reads on. */
@@ -209,20 +222,25 @@ public final class Follower {
         }
         Set<InstanceKey> keys = changed.get(service);
         if (keys == null) {
-            if (changed.size() >= MAX_CHANGED_SERVICES) {
-                end("too many services have changed since the last message");
-                return;
-            }
             keys = new HashSet<>(2);
             changed.put(service, keys);
+            changedBytes += bytesOf(service);
         }
-        if (keys == WHOLE) {
-            return;
+        if (keys != WHOLE && keys.add(key)) {
+            changedBytes += ENTRY_BYTES;
         }
-        keys.add(key);
+
         if (keys.size() > MAX_CHANGES_PER_SERVICE) {
             changed.put(service, WHOLE);
+            changedBytes -= (long) ENTRY_BYTES * keys.size();
         }
+        if (changedBytes > maxBytes) {
+            end("too many instances have changed since the last message");
+        }
+    }
+
+    private static int bytesOf(ServiceName service) {
+        return ENTRY_BYTES + Character.BYTES * service.length();
     }
 
     /** Ends the call; the member will open another one. */
@@ -293,11 +311,15 @@ public final class Follower {
                     break;
                 }
                 services.remove();
+                changedBytes -= bytesOf(next.getKey());
                 return whole(next.getKey());
             }
+            int before = next.getValue().size();
             message.add(next.getKey(), next.getValue().iterator(), true);
+            changedBytes -= (long) ENTRY_BYTES * (before - next.getValue().size());
             if (next.getValue().isEmpty()) {
                 services.remove();
+                changedBytes -= bytesOf(next.getKey());
             }
         }
         return message.build();
