@@ -11,8 +11,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.ClientMessage;
+import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.server.cluster.member.Members;
+import io.roster.server.core.model.Budget;
 import io.roster.server.fixture.TestNode;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -83,6 +85,30 @@ class MovedSubscriberTest {
         moved.requestOk(subscribe("orders"));
 
         assertThat(moved.welcome().getMayBeOlder()).isTrue();
+    }
+
+    @Test
+    void waitingMessagesAreChargedAndOnlyLongOnesAreRejected() {
+        Budget heap = wire.node().registry().budgets().heap();
+        TestStream moved = arrive(true);
+        long before = heap.used();
+        moved.send(subscribe("x".repeat(50_000)));
+        wire.node().settle();
+        assertThat(heap.used()).isGreaterThan(before + 50_000);
+
+        long rest = heap.max() - heap.used();
+        heap.count("", rest);
+        moved.send(subscribe("y".repeat(50_000)));
+        moved.send(ClientMessages.heartbeat());
+        wire.node().settle();
+        heap.count("", -rest);
+        completeCatchUp(true);
+
+        assertThat(moved.received())
+                .filteredOn(ServerMessage::hasReply)
+                .map(each -> each.getReply().getCode())
+                .endsWith(Reply.Code.CODE_INVALID_ARGUMENT, Reply.Code.CODE_RESOURCE_EXHAUSTED, Reply.Code.CODE_OK);
+        assertThat(heap.used()).isEqualTo(before);
     }
 
     private TestStream arrive(boolean haveAllResponded) {

@@ -302,4 +302,16 @@ final class NativeWireServer implements AutoCloseable {
     boolean awaitsLeavingClients() {
         return services.awaitsLeavingClients();
     }
+
+    /** Starts a call whose client has not closed its side, and reads so many messages. */
+    <Q, R> ReceivedMessages<R> sends(MethodDescriptor<Q, R> method, Q request, int room) {
+        ReceivedMessages<R> received = new ReceivedMessages<>(room);
+        MethodDescriptor<Q, R> streaming = method.toBuilder()
+                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                .build();
+        ClientCalls.asyncBidiStreamingCall(channel.newCall(streaming, CallOptions.DEFAULT), received)
+                .onNext(request);
+        node.settle();
+        return received;
+    }
 }

@@ -38,10 +38,8 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,10 +73,11 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     private final Budget.Reservation memory;
     private final Set<ConfigKey> changed = new LinkedHashSet<>();
 
-    /** The counted memory of the configurations that must be sent at first. */
+    /** The counted memory of {@link #changed}. */
     private long unsentBytes;
 
-    private @Nullable WatchConfigsRequest request;
+    /** Whether the caller keeps its watch when its login is outdated. */
+    private boolean handlesOutdatedLogin;
 
     /** What the caller wants; set before it is subscribed. */
     private volatile ConfigSelection selected = new ConfigSelection(List.of());
@@ -120,22 +119,31 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                 new WatchListener(parts.store(), parts.endings(), versions, secrets, progress, peer(), openedAtMs);
     }
 
+    /** Starts at once: a request that waited for the half-close would hold memory that no budget counts. */
     @Override
     protected void handle(WatchConfigsRequest message) {
-        request = message;
+        whileOpen(() -> watch(message));
     }
 
     @Override
     protected void onHalfClosed() {
-        whileOpen(this::watch);
+        if (selected.keys().isEmpty()) {
+            refuse(invalidSelectors(0));
+        }
     }
 
-    private void watch() {
-        WatchConfigsRequest wanted = request;
-        if (wanted == null || wanted.getSelectorsCount() == 0 || wanted.getSelectorsCount() > MAX_SELECTORS) {
-            throw RegistryException.invalid(
-                    "selectors", wanted == null ? 0 : wanted.getSelectorsCount(), ErrorText.RANGE.of(1, MAX_SELECTORS));
+    private static RegistryException invalidSelectors(int count) {
+        return RegistryException.invalid("selectors", count, ErrorText.RANGE.of(1, MAX_SELECTORS));
+    }
+
+    private void watch(WatchConfigsRequest wanted) {
+        if (!selected.keys().isEmpty()) {
+            throw RegistryException.invalid("request", "several", "one WatchConfigsRequest");
         }
+        if (wanted.getSelectorsCount() == 0 || wanted.getSelectorsCount() > MAX_SELECTORS) {
+            throw invalidSelectors(wanted.getSelectorsCount());
+        }
+        handlesOutdatedLogin = wanted.getHandlesOutdatedLogin();
         selected = new ConfigSelection(
                 wanted.getSelectorsList().stream().map(this::decode).toList());
         listener.identify(caller, wanted);
@@ -222,11 +230,12 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
                         this::start);
     }
 
-    /** One more configuration must be sent at first; there may be very many, and the caller may not read. */
+    /** Charges for the configurations that wait to be sent; there may be very many, and the caller may not read. */
     private void countUnsent() {
+        long more = Math.max(0, changed.size() * UNSENT_BYTES - unsentBytes);
         try {
-            memory.add(UNSENT_BYTES);
-            unsentBytes += UNSENT_BYTES;
+            memory.add(more);
+            unsentBytes += more;
         } catch (RegistryException full) {
             refuse(full);
         }
@@ -353,6 +362,9 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         if (changed.isEmpty()) {
             memory.remove(unsentBytes);
             unsentBytes = 0;
+        } else if (selected.hasPrefix() && (isWaitingForRoom || !out().isReady())) {
+            // The charge for a selector covers one key. A caller that keeps up needs no more memory.
+            countUnsent();
         }
         if (!hasEnded() && !isReading && changed.isEmpty() && progress.owesRevision()) {
             send(ConfigEvent.newBuilder());
@@ -418,9 +430,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     private void onWithheld(ConfigKey key, Throwable failure) {
         if (standing() == Standing.REVOKED) {
             refuse(OpenCalls.revoked());
-        } else if (selected.hasPrefix()
-                || selected.keys().size() > 1
-                || Objects.requireNonNull(request).getHandlesOutdatedLogin()) {
+        } else if (selected.hasPrefix() || selected.keys().size() > 1 || handlesOutdatedLogin) {
             send(secrets.onFailure(key, failure));
         } else if (!hasEnded()) {
             secrets.failed().add(key);

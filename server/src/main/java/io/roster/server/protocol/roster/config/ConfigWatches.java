@@ -3,8 +3,8 @@
 package io.roster.server.protocol.roster.config;
 
 import io.roster.proto.v1.ConfigGrpc;
+import io.roster.server.protocol.roster.call.WatchMethod;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
-import io.roster.server.transport.grpc.OutboundMarshaller;
 
 /** Opens the watch streams of the Config service. Its unary calls are in {@code admin.configs}. Thread: any. */
 public final class ConfigWatches {
@@ -18,7 +18,7 @@ public final class ConfigWatches {
     /** Adds Watch. */
     public void addTo(GrpcServiceBuilder service) {
         service.add(
-                OutboundMarshaller.of(ConfigGrpc.getWatchMethod()),
+                WatchMethod.of(ConfigGrpc.getWatchMethod()),
                 (call, headers) -> new ConfigWatchStream(parts, call).open());
     }
 }

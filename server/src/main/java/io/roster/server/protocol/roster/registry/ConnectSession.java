@@ -326,5 +326,6 @@ final class ConnectSession {
     /** Ends all subscriptions. */
     void end(CloseReason reason) {
         outbox.close(reason);
+        registrations.end();
     }
 }

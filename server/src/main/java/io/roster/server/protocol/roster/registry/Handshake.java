@@ -3,6 +3,7 @@
 package io.roster.server.protocol.roster.registry;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.ClientMessage;
 import io.roster.proto.v1.Hello;
@@ -37,6 +38,9 @@ final class Handshake {
 
     private static final int LABEL_LENGTH = 128;
 
+    /** Several times what the longest valid values need. */
+    private static final int MAX_HELLO_BYTES = 16 << 10;
+
     private final ConnectParts parts;
     private final Caller caller;
     private final Hello hello;
@@ -50,7 +54,10 @@ final class Handshake {
     private Handshake(ConnectParts parts, Caller caller, ClientMessage message, String namespace) {
         this.parts = parts;
         this.caller = caller;
-        this.hello = message.getHello();
+        // A handshake may wait, and no budget counts what it keeps.
+        this.hello = message.getHello().toBuilder()
+                .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                .build();
         this.requestId = message.getRequestId();
         this.namespace = namespace;
         this.gracePeriodMs = isConnectionBased() ? Math.min(hello.getGracePeriodMs(), parts.maxGracePeriodMs()) : 0;
@@ -108,6 +115,9 @@ final class Handshake {
         NativeDecoder.label("sdk_version", hello.getSdkVersion(), LABEL_LENGTH);
         NativeDecoder.label("process", hello.getProcess(), LABEL_LENGTH);
         NativeDecoder.labels(hello.getLabelsMap());
+        if (hello.getSerializedSize() > MAX_HELLO_BYTES) {
+            throw RegistryException.invalid("bytes", hello.getSerializedSize(), "<= " + MAX_HELLO_BYTES);
+        }
     }
 
     /**

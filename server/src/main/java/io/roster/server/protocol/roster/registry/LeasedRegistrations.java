@@ -32,9 +32,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeasedRegistrations implements StreamRegistrations {
 
+    /** The memory of a key and of a service's entry in {@link #registered}, without their characters; by estimate. */
+    private static final long KEY_BYTES = 75;
+
+    private static final long SERVICE_BYTES = 200;
+
     private final Registry registry;
     private final ClientManager clients;
     private final Client stream;
+    private final String principal;
     private final EventLoop loop;
     private final Lease lease;
 
@@ -42,6 +48,11 @@ final class LeasedRegistrations implements StreamRegistrations {
     private final Map<ServiceName, SortedKeys> registered = new HashMap<>();
 
     private int count;
+
+    /** What {@link #registered} is charged for. Its keys outlast instances that expire or that others deregister. */
+    private long bytes;
+
+    private boolean hasEnded;
 
     /**
      * @param stream the client of the stream
@@ -51,6 +62,7 @@ final class LeasedRegistrations implements StreamRegistrations {
         this.registry = registry;
         this.clients = clients;
         this.stream = stream;
+        this.principal = stream.info().principal();
         this.loop = loop;
         this.lease = new Lease(stream.lastActiveMs());
     }
@@ -59,12 +71,18 @@ final class LeasedRegistrations implements StreamRegistrations {
     public RegisterInstances register(ServiceName service, List<Instance> instances, boolean isRepeated) {
         int most = registry.limits().instancesPerClient();
         SortedKeys known = registered.get(service);
-        long more = instances.stream()
-                .filter(instance -> known == null || !known.contains(instance.key()))
-                .count();
+        long more = 0;
+        long moreBytes = known == null ? bytes(service) : 0;
+        for (Instance instance : instances) {
+            if (known == null || !known.contains(instance.key())) {
+                more++;
+                moreBytes += bytes(instance.key());
+            }
+        }
         if (count + more > most) {
             throw RegistryException.exhausted("instances-per-client", most, "deregister some, or raise the limit");
         }
+        registry.budgets().heap().check(principal, moreBytes);
         List<RegistrationRequest> requests = new ArrayList<>(instances.size());
         InstanceNames names = registry.instanceNames();
         String from = stream.info().address();
@@ -80,8 +98,31 @@ final class LeasedRegistrations implements StreamRegistrations {
 
     @Override
     public void onRegistered(ServiceName service, List<Instance> instances) {
+        if (hasEnded) {
+            return;
+        }
+        long moreBytes = registered.containsKey(service) ? 0 : bytes(service);
         SortedKeys keys = registered.computeIfAbsent(service, name -> new SortedKeys(instances.size()));
-        instances.forEach(instance -> count += keys.add(instance.key()) ? 1 : 0);
+        for (Instance instance : instances) {
+            if (keys.add(instance.key())) {
+                count++;
+                moreBytes += bytes(instance.key());
+            }
+        }
+        charge(moreBytes);
+    }
+
+    private void charge(long more) {
+        bytes += more;
+        registry.budgets().heap().count(principal, more);
+    }
+
+    private static long bytes(ServiceName service) {
+        return SERVICE_BYTES + service.group().length() + service.name().length();
+    }
+
+    private static long bytes(InstanceKey key) {
+        return KEY_BYTES + key.ip().length();
     }
 
     @Override
@@ -120,10 +161,22 @@ final class LeasedRegistrations implements StreamRegistrations {
             // Registered by an earlier stream of the address, or deregistered while a heartbeat was under way.
             return;
         }
-        count -= keys.remove(key) ? 1 : 0;
+        if (keys.remove(key)) {
+            count--;
+            charge(-bytes(key));
+        }
         if (keys.isEmpty()) {
             registered.remove(service);
+            charge(-bytes(service));
         }
+    }
+
+    @Override
+    public void end() {
+        hasEnded = true;
+        registered.clear();
+        count = 0;
+        charge(-bytes);
     }
 
     /**
@@ -144,7 +197,6 @@ final class LeasedRegistrations implements StreamRegistrations {
                 }));
         List<Missing> sent = new ArrayList<>(count);
         registered.forEach((service, keys) -> keys.all().forEach(key -> sent.add(new Missing(service, key))));
-        String principal = stream.info().principal();
         for (Missing each : sent) {
             ClaimKey claim = claim(each.service(), each.key());
             if (AddressClients.mayRenew(clients, claim, principal)) {

@@ -3,6 +3,7 @@
 package io.roster.server.protocol.roster.registry;
 
 import io.roster.proto.v1.RegistryGrpc;
+import io.roster.server.protocol.roster.call.WatchMethod;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
 import io.roster.server.transport.grpc.OutboundMarshaller;
 
@@ -24,7 +25,7 @@ public final class RegistryStreams {
                         OutboundMarshaller.of(RegistryGrpc.getConnectMethod(), new InboundMarshaller(maxMessageBytes)),
                         (call, headers) -> new ConnectStream(parts, call).open())
                 .add(
-                        OutboundMarshaller.of(RegistryGrpc.getWatchMethod()),
+                        WatchMethod.of(RegistryGrpc.getWatchMethod()),
                         (call, headers) -> new WatchStream(parts, call).open());
     }
 }

@@ -8,8 +8,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Fanout;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.transport.grpc.GrpcOutboundStream;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +39,8 @@ final class SessionOpener {
     private @Nullable ConnectionBasedClient client;
     private @Nullable ConnectSession session;
 
-    /** Null while no message waits. The flow control of the stream limits their number. */
-    private @Nullable Queue<InboundMessage> deferred;
+    /** Null while no message waits. */
+    private @Nullable DeferredMessages deferred;
 
     /** Continues the handshake of a stream that has taken over this one's client. */
     private @Nullable Runnable successor;
@@ -99,9 +97,13 @@ final class SessionOpener {
             catchUpAgain();
         }
         if (deferred == null && (state == State.IN_HANDSHAKE || state == State.CATCHING_UP)) {
-            deferred = new ArrayDeque<>();
+            deferred = new DeferredMessages(parts.registry().budgets().heap().reservation(caller.authenticatedName()));
         }
-        return deferred != null && deferred.add(message);
+        if (deferred == null) {
+            return false;
+        }
+        deferred.add(message);
+        return true;
     }
 
     /** Runs a task as soon as no handshake is in progress. */
@@ -114,7 +116,10 @@ final class SessionOpener {
     }
 
     void onEnd() {
-        deferred = null;
+        if (deferred != null) {
+            deferred.end();
+            deferred = null;
+        }
     }
 
     /** The wait counts as an outstanding reply, so that a half-close does not end the stream before it. */
@@ -201,16 +206,25 @@ final class SessionOpener {
     }
 
     private void replyToDeferred() {
-        Queue<InboundMessage> waiting = deferred;
+        DeferredMessages waiting = deferred;
         deferred = null;
-        while (waiting != null && !waiting.isEmpty() && !out.isClosed()) {
-            InboundMessage next = waiting.remove();
+        if (waiting != null) {
+            try {
+                replyTo(waiting);
+            } finally {
+                waiting.end();
+            }
+        }
+        replies.complete(() -> {});
+    }
+
+    private void replyTo(DeferredMessages waiting) {
+        for (InboundMessage next = waiting.poll(); next != null && !out.isClosed(); next = waiting.poll()) {
             // After a rejected Hello, a deferred one may have started another handshake.
             if (state != State.IN_HANDSHAKE || !defer(next)) {
                 stream.reply(next);
                 out.handled();
             }
         }
-        replies.complete(() -> {});
     }
 }

@@ -15,6 +15,9 @@ final class SortedKeys {
 
     private final ArrayList<InstanceKey> keys;
 
+    /** The removals since the list last gave up its unused capacity. */
+    private int removals;
+
     /**
      * @param expected how many instances there will probably be
      */
@@ -40,6 +43,10 @@ final class SortedKeys {
         int index = Collections.binarySearch(keys, key);
         if (index >= 0) {
             keys.remove(index);
+            if (++removals > keys.size()) {
+                keys.trimToSize();
+                removals = 0;
+            }
         }
         return index >= 0;
     }

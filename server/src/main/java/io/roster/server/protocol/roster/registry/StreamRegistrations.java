@@ -51,6 +51,9 @@ sealed interface StreamRegistrations permits StreamRegistrations.OwnedByStream, 
      */
     void heartbeat(Consumer<List<Missing>> done);
 
+    /** The stream has ended. */
+    default void end() {}
+
     /** An instance that got a heartbeat but is not registered. */
     record Missing(ServiceName service, InstanceKey key) {}
 

@@ -28,7 +28,6 @@ public final class WatchStream extends StreamCall<WatchRequest> implements OpenS
 
     private final ConnectParts parts;
     private final Caller caller;
-    private @Nullable WatchRequest request;
     private @Nullable ConnectionBasedClient client;
     private @Nullable Outbox outbox;
 
@@ -38,19 +37,22 @@ public final class WatchStream extends StreamCall<WatchRequest> implements OpenS
         this.caller = CallerAttributes.of(parts.access(), call.getAttributes());
     }
 
+    /** Starts at once: a request that waited for the half-close would hold memory that no budget counts. */
     @Override
     protected void handle(WatchRequest message) {
-        request = message;
+        whileOpen(() -> watch(message));
     }
 
     @Override
     protected void onHalfClosed() {
-        whileOpen(this::watch);
+        if (client == null) {
+            refuse(RegistryException.invalid("request", "none", "one WatchRequest"));
+        }
     }
 
-    private void watch() {
-        if (request == null) {
-            throw RegistryException.invalid("request", "none", "one WatchRequest");
+    private void watch(WatchRequest request) {
+        if (client != null) {
+            throw RegistryException.invalid("request", "several", "one WatchRequest");
         }
         ServiceName service = parts.decoder().service(request.getService());
         parts.access().authorize(caller, Role.READ, service, "Watch");
