@@ -128,8 +128,7 @@ public final class NacosFeature {
                 node.propagation(),
                 switches,
                 udpSource,
-                maxUdpSubscribers == 0 ? Integer.MAX_VALUE : maxUdpSubscribers,
-                parts.limits.listening());
+                maxUdpSubscribers == 0 ? Integer.MAX_VALUE : maxUdpSubscribers);
         access.onChange(udp::reauthorize);
         Supplier<List<NacosRoutes>> routes = () -> {
             NacosServerCalls server = serverCalls(switches);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.scenario.limits;
 
+import static io.roster.server.fixture.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -99,6 +100,25 @@ class ListeningMemoryTest {
             publish("round" + i + "-1");
             assertThat(poll.get().statusCode()).isEqualTo(200);
         }
+    }
+
+    @Test
+    void anAccountAtItsLimitLeavesTheEndedPollsOfOthersAlone() throws Exception {
+        var ended = poll(server.operator, "a", 1);
+        eventually(() -> listeningBytes() > 0);
+        publish("a0");
+        assertThat(ended.get().statusCode()).isEqualTo(200);
+        long before = listeningBytes();
+
+        assertThat(poll(server.reader, "b", MANY).get().statusCode()).isEqualTo(503);
+
+        assertThat(listeningBytes()).isEqualTo(before).isPositive();
+    }
+
+    private long listeningBytes() {
+        return OperatorGrpc.newBlockingStub(server.as(server.operator))
+                .getServer(GetServerRequest.getDefaultInstance())
+                .getListeningBytes();
     }
 
     @Test

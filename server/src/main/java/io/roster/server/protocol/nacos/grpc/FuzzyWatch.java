@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,9 @@ final class FuzzyWatch {
 
     /** The memory for names that the client does not know yet, by estimate: few watches match as many as they may. */
     private static final long SHARED_NAMES_BYTES = 10_000;
+
+    /** The memory of a place in one of the sets of names, by estimate. */
+    private static final long NAME_BYTES = 50;
 
     /** If more changes than this are queued, it is cheaper to compare all names again. */
     private static final int MAX_CHANGES = 2 * MAX_MATCHES;
@@ -64,7 +68,12 @@ final class FuzzyWatch {
     /** Counts the memory of these names. */
     private Budget.Reservation memory;
 
-    private final Queue<EncodedMessage> batches = new ArrayDeque<>();
+    /** What the sets and the batches are charged for beyond {@link #SHARED_NAMES_BYTES}. */
+    private long extraBytes;
+
+    /** Encoded when they are sent, because their texts are much larger than references to the names. */
+    private final Queue<Supplier<EncodedMessage>> batches = new ArrayDeque<>();
+
     private final Set<ServiceName> changed = new LinkedHashSet<>();
     private Predicate<ServiceName> readable = name -> false;
     private boolean isSynchronizing;
@@ -222,11 +231,12 @@ final class FuzzyWatch {
         String type = initially ? "FUZZY_WATCH_INIT_NOTIFY" : "FUZZY_WATCH_DIFF_SYNC_NOTIFY";
         int total = (changes.size() + BATCH - 1) / BATCH;
         for (int i = 0; i < total; i++) {
-            batches.add(batch(
-                    type, changes.subList(i * BATCH, Math.min((i + 1) * BATCH, changes.size())), total, i + 1));
+            List<Change> some = List.copyOf(changes.subList(i * BATCH, Math.min((i + 1) * BATCH, changes.size())));
+            int number = i + 1;
+            batches.add(() -> batch(type, some, total, number));
         }
         if (isInitializing) {
-            batches.add(batch("FINISH_FUZZY_WATCH_INIT_NOTIFY", List.of(), 1, 1));
+            batches.add(() -> batch("FINISH_FUZZY_WATCH_INIT_NOTIFY", List.of(), 1, 1));
         }
     }
 
@@ -245,16 +255,22 @@ final class FuzzyWatch {
     /** Sends queued batches and changes while the stream can take messages. */
     void send() {
         while (!isClosed && !isSynchronizing && out.isReady()) {
-            EncodedMessage next = batches.poll();
+            EncodedMessage next = batches.isEmpty() ? nextChange() : batches.remove().get();
             isInitializing &= !batches.isEmpty();
             if (next == null) {
-                next = nextChange();
-            }
-            if (next == null) {
-                return;
+                break;
             }
             out.send(next);
         }
+        countNames();
+    }
+
+    /** A watch keeps the names that it matches later, so they are only counted. */
+    private void countNames() {
+        long places = sent.size() + changed.size() + (long) batches.size() * BATCH;
+        long next = isClosed ? 0 : Math.max(0, places * NAME_BYTES - SHARED_NAMES_BYTES);
+        parts.listening().count(principal, next - extraBytes);
+        extraBytes = next;
     }
 
     private @Nullable EncodedMessage nextChange() {
@@ -275,6 +291,7 @@ final class FuzzyWatch {
 
     void close() {
         isClosed = true;
+        countNames();
         memory.end();
         index.remove(this);
     }

@@ -67,7 +67,7 @@ final class NacosSession implements OutboundStream {
     private final GrpcOutboundStream out;
     private final Outbox outbox;
 
-    private final NacosSubscriptions subscriptions = new NacosSubscriptions();
+    private final NacosSubscriptions subscriptions;
     private final PendingAcks pendingAcks = new PendingAcks();
     private final ClientDetection detection = new ClientDetection();
     private final FuzzyWatches watches;
@@ -103,6 +103,7 @@ final class NacosSession implements OutboundStream {
         this.loop = fanout.loop();
         this.out = out;
         this.outbox = fanout.open(client, shared.lists(), this);
+        this.subscriptions = new NacosSubscriptions(parts.registry().budgets().heap(), client);
         outbox.confirmBy((service, view) -> pendingAcks.receipt(new PendingAcks.ListKey(service, view)));
         this.watches = new FuzzyWatches(parts, shared.watches(), loop, out);
         this.configs =
@@ -180,10 +181,16 @@ final class NacosSession implements OutboundStream {
     void subscribe(
             ServiceName service, View view, String clusters, Caller caller, Consumer<EncodedServiceInfo> answer) {
         Subscription wanted = new Subscription(view, clusters, caller);
+        subscriptions.checkRoom(service, wanted);
         Registry registry = parts.registry();
         ServiceSnapshot now = registry.lists().forClient(registry.snapshot(service), view, client);
         EncodedServiceInfo list = shared.lists().full(now, view);
         list.checkLength();
+        if (hasEnded) {
+            // Nothing would end the subscription. The client repeats it on its next connection.
+            answer.accept(list);
+            return;
+        }
         long first = mayKeepEarlierList() ? Outbox.HAVE_EARLIER_EPOCH : Outbox.HAVE_NOTHING;
         long have = subscriptions.of(service).contains(wanted) ? now.revision() : first;
         outbox.subscribe(service, view, have, revision -> {

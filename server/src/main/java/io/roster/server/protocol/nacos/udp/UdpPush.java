@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,8 +59,8 @@ public final class UdpPush implements AutoCloseable {
 
     private static final long TICK_MS = 500;
 
-    /** The memory of a subscription, by estimate. */
-    private static final long SUBSCRIPTION_BYTES = 1_500;
+    /** The memory of a subscription, by estimate. The registry charges for its client and its list. */
+    private static final long SUBSCRIPTION_BYTES = 800;
 
     /** The memory of a datagram that is not acknowledged yet. Subscribers that select no clusters share theirs. */
     private static final long DATAGRAM_BYTES = 10_000;
@@ -105,8 +106,8 @@ public final class UdpPush implements AutoCloseable {
 
     /**
      * @param source the address to send from
-     * @param maxSubscriptions the most subscriptions; further clients get no pushes and only poll
-     * @param memory the limits for their memory, with the same effect
+     * @param maxSubscriptions the most subscriptions. Further clients get no pushes and only poll, as do those for
+     *     which the budget of the heap has no room.
      */
     public UdpPush(
             Registry registry,
@@ -116,9 +117,8 @@ public final class UdpPush implements AutoCloseable {
             Propagation propagation,
             Switches switches,
             InetSocketAddress source,
-            int maxSubscriptions,
-            Budget memory) {
-        this.memory = memory;
+            int maxSubscriptions) {
+        this.memory = registry.budgets().heap();
         this.fanout = fanouts.all().get(0);
         this.polled = polled;
         this.awaited = awaited;
@@ -143,7 +143,7 @@ public final class UdpPush implements AutoCloseable {
      * @param list the whole list of the service, read before the response was made
      */
     public void subscribe(Target target, ClientManager clients, ClientInfo info, Poll poll, ServiceSnapshot list) {
-        Client client = AddressClients.of(
+        Supplier<Client> client = () -> AddressClients.of(
                 clients, target.service(), target.address().getHostAddress(), target.port(), info, loop.nowMs());
         boolean isQueued = loop.offer(() -> {
             if (!subscribe(target, client, info.principal(), poll)) {
@@ -163,19 +163,21 @@ public final class UdpPush implements AutoCloseable {
     }
 
     /** Returns whether the client has a subscription now. */
-    private boolean subscribe(Target target, Client client, String principal, Poll poll) {
+    private boolean subscribe(Target target, Supplier<Client> client, String principal, Poll poll) {
         // The permission may have ended since the request was authorized.
         if (!poll.readable().test(target.service())) {
             return false;
         }
         polled.onPoll(target.service(), switches.cacheMs());
         UdpSubscription present = subscriptions.get(target);
-        if (present != null) {
-            present.renew(loop.nowMs(), poll);
-            return true;
-        }
         try {
-            start(target, client, poll, reserve(target, principal));
+            if (present == null) {
+                start(target, client, poll, reserve(target, principal));
+            } else {
+                present.renew(loop.nowMs(), poll);
+                // So that the client is not removed as idle.
+                Client unused = client.get();
+            }
             return true;
         } catch (RegistryException full) {
             log.debug("{} is not subscribed: {}", target, full.getMessage());
@@ -196,7 +198,7 @@ public final class UdpPush implements AutoCloseable {
         return reserved;
     }
 
-    private void start(Target target, Client client, Poll poll, Budget.Reservation reserved) {
+    private void start(Target target, Supplier<Client> client, Poll poll, Budget.Reservation reserved) {
         InetSocketAddress address = new InetSocketAddress(target.address(), target.port());
         UdpSubscription subscription = new UdpSubscription(this, address, loop.nowMs(), poll, reserved);
         UdpEncoder encoder = new UdpEncoder(
@@ -207,11 +209,16 @@ public final class UdpPush implements AutoCloseable {
                 serial::incrementAndGet,
                 fanout.clock());
         boolean mayHaveMissedPushes = awaited.isFirstInterval() || propagation.isInDoubt(target.service());
-        subscription.start(
-                fanout.open(client, encoder, subscription),
-                target.service(),
-                View.of(target.view().clusters(), false),
-                mayHaveMissedPushes ? Outbox.HAVE_NOTHING : poll.revision());
+        try {
+            subscription.start(
+                    fanout.open(client.get(), encoder, subscription),
+                    target.service(),
+                    View.of(target.view().clusters(), false),
+                    mayHaveMissedPushes ? Outbox.HAVE_NOTHING : poll.revision());
+        } catch (RegistryException full) {
+            subscription.end();
+            throw full;
+        }
         subscriptions.put(target, subscription);
         if (ticks == null) {
             ticks = loop.every(TICK_MS, this::tick);

@@ -4,6 +4,7 @@ package io.roster.server.protocol.nacos.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.server.core.model.Budget;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -58,5 +59,51 @@ class ListeningBudgetTest {
                 type,
                 "{\"groupKeyPattern\":\"public>>g>>*\",\"watchType\":\"WATCH\",\"initializing\":true,"
                         + "\"receivedGroupKeys\":[" + known + "]}");
+    }
+
+    @Test
+    void aClientMayWriteTheSameClustersInOnlyAFewWays() {
+        for (int i = 0; i < 8; i++) {
+            assertThat(client.subscribe("orders", "a" + ",".repeat(i))).contains("\"success\":true");
+        }
+
+        assertThat(client.subscribe("orders", ",a")).contains("spellings of the same clusters");
+        assertThat(client.subscribe("orders", "a")).contains("\"success\":true");
+        assertThat(client.subscribe("orders", "b")).contains("\"success\":true");
+    }
+
+    @Test
+    void eachSpellingOfClustersCountsTowardTheHeap() {
+        Budget heap = server.registry.budgets().heap();
+        client.subscribe("orders", "a");
+        long before = heap.used();
+
+        client.subscribe("orders", "a" + " ".repeat(1_000));
+        assertThat(heap.used()).isGreaterThan(before + 1_000);
+
+        long rest = heap.max() - heap.used();
+        heap.count("", rest);
+        assertThat(client.subscribe("orders", "a,")).contains("bytes of memory");
+        assertThat(client.subscribe("orders", "a")).contains("\"success\":true");
+        heap.count("", -rest);
+
+        client.disconnect();
+        server.loops.advance(600_000);
+        assertThat(heap.used()).isZero();
+    }
+
+    @Test
+    void namesThatAWatchMatchesLaterAreCounted() {
+        client.ask(
+                "NamingFuzzyWatchRequest",
+                "{\"groupKeyPattern\":\"public>>DEFAULT_GROUP>>*\",\"watchType\":\"WATCH\"}");
+        long before = server.node.listening().used();
+
+        NacosWireServer.Client provider = server.client();
+        IntStream.range(0, 300).forEach(i -> provider.register("s" + i, "10.0.0.1"));
+        assertThat(server.node.listening().used()).isGreaterThan(before);
+
+        client.disconnect();
+        assertThat(server.node.listening().used()).isZero();
     }
 }

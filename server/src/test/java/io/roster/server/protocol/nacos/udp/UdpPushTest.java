@@ -56,7 +56,7 @@ class UdpPushTest {
     private final Registry registry = node.registry();
     private final ConnectionBasedClient publisher = new ConnectionBasedClient("p", info("p"), loop.nowMs());
     private final Switches switches = new Switches(node.node().healthChecks(), 5_000);
-    private final Budget memory = new Budget("bytes", 100_000, 1, "subscribe less");
+    private final Budget memory = registry.budgets().heap();
     private final UdpPush push = new UdpPush(
             registry,
             node.fanouts(),
@@ -65,8 +65,7 @@ class UdpPushTest {
             node.node().propagation(),
             switches,
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            2,
-            memory);
+            2);
     private final AwaitedPolls awaited = node.node().awaitedPolls();
     private final Propagation propagation = node.node().propagation();
     private Predicate<ServiceName> readable = service -> true;
@@ -369,17 +368,17 @@ class UdpPushTest {
 
     @Test
     void subscribersGetNoPushesWhenTheMemoryIsUsedUp() throws IOException {
-        memory.reserve("", 99_000);
+        leaveRoomFor(0);
         subscribe();
+        leaveRoomFor(100_000);
         publish(1);
-
         assertNothingReceived();
     }
 
     @Test
     void aPollWithoutASubscriptionIsCountedAndItsListIsCachedUntilTheNextOne() {
-        memory.reserve("", 99_000);
         publish(2);
+        leaveRoomFor(0);
         subscribe();
         loops.advance(2_500);
         publish(1);
@@ -388,6 +387,26 @@ class UdpPushTest {
         assertThat(cachedForMs()).isEqualTo(switches.cacheMs() - 2_500);
         assertThat(node.fanouts().rejectedPolls().sum()).isEqualTo(2);
         assertThat(isConfirmed()).as("a deregistration does not wait for it").isTrue();
+    }
+
+    @Test
+    void aPollThatFindsRoomForOnlyAPartOfItsSubscriptionLeavesNothingBehind() {
+        publish(1);
+        for (int room = 0; room < 1_800; room += 100) {
+            leaveRoomFor(room);
+            long before = memory.used();
+
+            subscribe();
+
+            assertThat(node.fanouts().rejectedPolls().sumThenReset()).isOne();
+            loops.advance(120_000);
+            assertThat(memory.used()).isEqualTo(before);
+        }
+    }
+
+    /** Another account uses the rest of the memory. */
+    private void leaveRoomFor(long bytes) {
+        memory.count("other", memory.max() - memory.used() - bytes);
     }
 
     @Test

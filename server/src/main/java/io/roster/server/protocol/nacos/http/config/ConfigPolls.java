@@ -289,8 +289,10 @@ public final class ConfigPolls {
         try {
             poll.memory.add(bytes);
         } catch (RegistryException full) {
-            // Those that have ended are only shown to operators.
-            forgetAbsent(any -> true);
+            // Its ended polls are only shown to operators and rollouts. Those of other accounts must stay visible.
+            String account = poll.caller.authenticatedName();
+            forgetAbsent(
+                    each -> each.isOver() || each.caller.authenticatedName().equals(account));
             poll.memory.add(bytes);
         }
         listened.forEach((key, each) -> listeningClients.add(key, poll, each.md5()));
