@@ -59,6 +59,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     private final Map<DiscoveryType, Subscription> subscriptions = new EnumMap<>(DiscoveryType.class);
     private final Supplier<CompletableFuture<DiscoveryClient>> description = this::describe;
     private final Budget.Reservation memory;
+    private final Budget.Reservation listMemory;
     private String node = "";
     private @Nullable ConnectionBasedClient client;
     private @Nullable Outbox outbox;
@@ -70,6 +71,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
         this.caller = CallerAttributes.of(parts.access(), call.getAttributes());
         this.variant = variant;
         this.memory = parts.listening().reservation(caller.authenticatedName());
+        this.listMemory = parts.registry().budgets().heap().reservation(caller.authenticatedName());
     }
 
     /** Handles a request. */
@@ -127,7 +129,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     }
 
     protected final Subscription subscription(DiscoveryType type) {
-        return subscriptions.computeIfAbsent(type, added -> new Subscription(added, memory));
+        return subscriptions.computeIfAbsent(type, added -> new Subscription(added, memory, listMemory));
     }
 
     /**
@@ -335,6 +337,7 @@ abstract class DiscoveryStream<Q> extends StreamCall<Q> {
     @Override
     protected final void onEnd(CloseReason reason, String message) {
         memory.end();
+        listMemory.end();
         parts.streams().remove(this);
         parts.discoveryClients().remove(description);
         if (client != null) {

@@ -31,11 +31,17 @@ final class Subscription {
     /** All names of a type together: enough for 10,000 services. */
     private static final int MAX_LENGTH = 1 << 20;
 
+    /** The memory of an entry in {@link #sentLists}, by estimate. */
+    private static final long SENT_LIST_BYTES = 60;
+
     private final DiscoveryType type;
     private final Set<String> names = new LinkedHashSet<>();
 
     /** Counts the memory of the names. */
     private final Budget.Reservation memory;
+
+    /** Counts the memory of {@link #sentLists}. */
+    private final Budget.Reservation listMemory;
 
     /** The length of all names. */
     private int length;
@@ -47,9 +53,10 @@ final class Subscription {
     /** The last response with the endpoints of each service. */
     private final Map<ServiceName, Long> sentLists = new HashMap<>();
 
-    Subscription(DiscoveryType type, Budget.Reservation memory) {
+    Subscription(DiscoveryType type, Budget.Reservation memory, Budget.Reservation listMemory) {
         this.type = type;
         this.memory = memory;
+        this.listMemory = listMemory;
     }
 
     DiscoveryType type() {
@@ -82,6 +89,7 @@ final class Subscription {
             throw RegistryException.exhausted("characters of resource names", MAX_LENGTH, "ask for fewer resources");
         }
         memory.add(added.stream().mapToLong(name -> Budget.bytes(name)).sum());
+        listMemory.add(added.size() * listBytes());
         length += more;
         names.addAll(added);
     }
@@ -92,8 +100,13 @@ final class Subscription {
         if (isKnown) {
             length -= name.length();
             memory.remove(Budget.bytes(name));
+            listMemory.remove(listBytes());
         }
         return isKnown;
+    }
+
+    private long listBytes() {
+        return type == DiscoveryType.ENDPOINTS ? SENT_LIST_BYTES : 0;
     }
 
     /** A response is sent. */
