@@ -128,7 +128,8 @@ public final class ConfigParts {
         store.listen(listeningClients);
         permissions = new ConfigPermissions(store, access);
         contentReads = new ContentReads(store, workers);
-        endings = new ListenerEndings(store::configs, clock::nowMs);
+        endings = new ListenerEndings(
+                store::configs, clock::nowMs, registry.budgets().heap());
         returning = new ReturningListeners(store, members.readIndex());
         delivery = new ConfigDelivery(store, contentReads, listeningClients, returning, access, keys, workers);
 

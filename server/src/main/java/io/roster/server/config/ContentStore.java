@@ -40,8 +40,11 @@ public final class ContentStore implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ContentStore.class);
 
-    private static final long CACHE_BYTES =
+    static final long CACHE_BYTES =
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    /** The memory of an entry of the cache with its digest, by estimate. */
+    private static final int ENTRY_BYTES = 200;
 
     /** Larger contents would displace too many others. */
     private static final int MAX_CACHED_BYTES = 1 << 20;
@@ -104,7 +107,7 @@ public final class ContentStore implements AutoCloseable {
     private final Cache<ContentDigest, byte[]> cache = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(CACHE_BYTES)
-            .weigher((ContentDigest digest, byte[] content) -> content.length)
+            .weigher((ContentDigest digest, byte[] content) -> ENTRY_BYTES + content.length)
             .build();
 
     /** Has the contents that the files are copies of. */

@@ -2,15 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
-import java.time.Duration;
+import io.roster.server.core.model.Budget;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +24,7 @@ public final class ListenerEndings {
     private final Supplier<ConfigState> state;
     private final LongSupplier risingClockMs;
     private final Map<QueueKey, Deque<Ending>> queues = new HashMap<>();
-
-    /** By session: the clients that have read the content of a rollout and do not listen yet. They may fail to start. */
-    private final Cache<String, Map<ConfigKey, ListeningClient>> readers = CacheBuilder.newBuilder()
-            .maximumSize(Rollout.MAX_PLACES)
-            .expireAfterAccess(Duration.ofMinutes(10))
-            .build();
+    private final RolloutReaders readers;
 
     /**
      * A listener has stopped. Its session may have continued on another connection.
@@ -45,9 +37,10 @@ public final class ListenerEndings {
     /** The chosen clients have their own queue, so that the others cannot displace them. */
     private record QueueKey(ConfigKey key, long rollout, boolean isChosen) {}
 
-    public ListenerEndings(Supplier<ConfigState> state, LongSupplier risingClockMs) {
+    public ListenerEndings(Supplier<ConfigState> state, LongSupplier risingClockMs, Budget heap) {
         this.state = state;
         this.risingClockMs = risingClockMs;
+        this.readers = new RolloutReaders(heap, risingClockMs);
     }
 
     /** Records the end of a listener if the configuration, or one that it may inherit, has a running rollout. */
@@ -74,26 +67,21 @@ public final class ListenerEndings {
     public void onRead(String session, ConfigKey key, ConfigClient client, ResolvedConfig wanted) {
         if (wanted.source() == ResolvedConfig.Source.ROLLOUT) {
             ListenerSession begun = new ListenerSession(session, risingClockMs.getAsLong(), false);
-            readers.asMap()
-                    .computeIfAbsent(session, first -> new ConcurrentHashMap<>(1))
-                    .put(key, ListeningClient.of(client, 0, begun, wanted, wanted.md5(), false));
+            // An ending needs no labels.
+            ConfigClient reader =
+                    new ConfigClient(client.user(), client.app(), client.hosts(), client.process(), Map.of());
+            readers.add(session, key, ListeningClient.of(reader, 0, begun, wanted, wanted.md5(), false));
         }
     }
 
     /** From now on, the listener records its own end. */
     public void onListen(String session, ConfigKey key) {
-        Map<ConfigKey, ListeningClient> read = readers.getIfPresent(session);
-        if (read != null) {
-            read.remove(key);
-        }
+        readers.remove(session, key);
     }
 
     /** Records the end of a session for the configurations that it has only read. */
     public void onEnd(String session, ListenerSession.End kind) {
-        Map<ConfigKey, ListeningClient> read = readers.asMap().remove(session);
-        if (read != null) {
-            read.forEach((key, reader) -> add(key, kind, () -> reader));
-        }
+        readers.removeAll(session).forEach((key, reader) -> add(key, kind, () -> reader));
     }
 
     /** The endings during the running rollout of a configuration, in no order. */

@@ -5,6 +5,7 @@ package io.roster.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Strings;
+import com.google.common.primitives.Ints;
 import io.roster.server.loop.Threads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,21 @@ class ContentStoreTest {
             assertThat(filesAfterClosing.get()).containsExactly(name);
             assertThat(other.join()).containsExactly(name);
         }
+    }
+
+    @Test
+    void tinyContentsCountWithTheirEntriesInTheCache(@TempDir Path directory) {
+        ContentStore store = new ContentStore(directory);
+        ContentDigest oldest = store.put(content(0));
+        long left = ContentStore.CACHE_BYTES - 100_000;
+        for (int length = 1 << 20; left > 0; left -= length--) {
+            store.put(new byte[(int) Math.min(length, left)]);
+        }
+
+        IntStream.range(0, 1_000).forEach(i -> store.put(Ints.toByteArray(i)));
+        store.close();
+
+        assertThat(store.cached(oldest)).isNull();
     }
 
     @Test
