@@ -159,7 +159,7 @@ record ServerBase(
                 node.registry(),
                 node.clients(),
                 config.configHistory(),
-                config.configMemory(),
+                config.configMemory(node.registry().budgets().heap()),
                 (directory, applier) -> UpgradeBackup.open(
                         directory,
                         ServerVersion.text(),

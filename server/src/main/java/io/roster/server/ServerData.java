@@ -5,6 +5,7 @@ package io.roster.server;
 import com.google.common.collect.Streams;
 import io.roster.server.admin.api.ServerVersion;
 import io.roster.server.config.ConfigStore;
+import io.roster.server.core.model.Budget;
 import io.roster.server.migration.journal.ChangeJournal;
 import io.roster.server.node.RegistryNode;
 import io.roster.server.outcome.Problem;
@@ -42,18 +43,19 @@ record ServerData(
         ServerConfig config = base.config();
         RegistryNode node = base.node();
         DurableStore store = base.durable();
+        Budget heap = node.registry().budgets().heap();
         ChangeJournal journal;
         saveForDowngrade(config);
         if (store != null) {
             // Only now, so that the log is closed while the other members can still be called.
             base.resources().add(store);
             store.log().checkForLoss();
-            journal = ChangeJournal.open(store, config.dataDirectory());
+            journal = ChangeJournal.open(store, config.dataDirectory(), heap);
             store.log().startRestoring();
             store.maintain(base.workers());
         } else {
             store = DurableStore.inMemory(node.registry(), node.clients());
-            journal = ChangeJournal.open(store, null);
+            journal = ChangeJournal.open(store, null, heap);
         }
         DurableCommands commands =
                 new DurableCommands(store, node.registry(), config.node().quota());

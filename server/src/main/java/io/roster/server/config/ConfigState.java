@@ -63,6 +63,8 @@ public final class ConfigState {
     /** Its revision. */
     private long changedRevision;
 
+    private boolean isReleased;
+
     /**
      * @param memory counts the memory of the configurations without their contents; its limits are only checked by
      *     {@link #reserve}, never when a command is applied
@@ -276,7 +278,7 @@ public final class ConfigState {
 
     /**
      * Reserves the memory that a command will need, before it is written to the log. What the command replaces is free again; a
-     * removal is always possible.
+     * removal is always possible. A rollback needs no room in the budget of the heap, which clients may have filled.
      *
      * @return to be ended when the command has taken effect
      * @throws RegistryException RESOURCE_EXHAUSTED if there is not enough
@@ -285,12 +287,45 @@ public final class ConfigState {
         ConfigGrowth growth = ConfigGrowth.of(this, command, ofCommand, ProtectedVersions::of);
         Budget.Reservation reserved = memory.reservation(growth.author());
         try {
-            reserved.add(Math.max(0, growth.bytes()));
+            if (command instanceof ConfigCommand.Rollback) {
+                checkOwnLimit(growth);
+            } else if (growth.bytes() > 0) {
+                memory.check(growth.author(), growth.bytes());
+                checkNamespaces(command);
+                reserved.add(growth.bytes());
+            }
         } catch (RegistryException full) {
             // Trying again does not help.
             throw full.retryAfter(0);
         }
         return reserved;
+    }
+
+    /** During a migration, a publish also leaves a pending change, which counts for its namespace. */
+    private void checkNamespaces(ConfigCommand command) {
+        if (command instanceof ConfigCommand.Batch batch) {
+            batch.commands().forEach(this::checkNamespaces);
+        } else if (command instanceof ConfigCommand.Publish publish) {
+            memory.check(Budget.namespace(publish.key().namespace()), 1);
+        }
+    }
+
+    private void checkOwnLimit(ConfigGrowth growth) {
+        String author = growth.author();
+        if (growth.bytes() > Math.max(0, memory.maxOf(author) - memory.used(author))) {
+            throw memory.rejection(author);
+        }
+    }
+
+    /** Stops counting the entries, because this state is no longer used. Backups may still read them. */
+    public synchronized void release() {
+        if (isReleased) {
+            return;
+        }
+        isReleased = true;
+        entries.values().stream()
+                .filter(entry -> !entry.isGone())
+                .forEach(entry -> ConfigMemory.count(ProtectedVersions.of(entry), -1, memory));
     }
 
     /**

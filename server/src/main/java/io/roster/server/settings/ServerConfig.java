@@ -135,8 +135,8 @@ public final class ServerConfig {
     }
 
     /** The limits for the memory of configurations without their contents; nothing is counted yet. */
-    public Budget configMemory() {
-        return new Budget(
+    public Budget configMemory(Budget heap) {
+        return heap.part(
                 "bytes of attributes, rules and history of configurations",
                 heldBytes(),
                 // Without users, an author is only a name that a request gives.

@@ -9,6 +9,7 @@ import io.roster.proto.cluster.v1.SavedJournal;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredOverride;
 import io.roster.proto.v1.HeldChange;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.RegistryException;
@@ -70,7 +71,7 @@ public final class ChangeJournal implements LogListener {
     private String planId = "";
 
     private Set<String> namespaces = Set.of();
-    private PendingChanges pending = new PendingChanges();
+    private final PendingChanges pending;
     private EarlierValues earlierValues = new EarlierValues(List.of());
 
     /** Counts the recorded edits. */
@@ -120,8 +121,8 @@ public final class ChangeJournal implements LogListener {
     public record View(SubjectData data, Map<String, PendingChange> changes) {}
 
     /** @param path null if the server writes no files */
-    ChangeJournal(@Nullable Path path, DurableData empty) {
-
+    ChangeJournal(@Nullable Path path, DurableData empty, Budget heap) {
+        this.pending = new PendingChanges(heap);
         this.file = path == null ? null : new JournalFile(path);
         this.shown = empty;
         this.target = empty;
@@ -132,9 +133,9 @@ public final class ChangeJournal implements LogListener {
      *
      * @param directory the data directory; null if the server writes no files
      */
-    public static ChangeJournal open(DurableStore store, @Nullable Path directory) {
+    public static ChangeJournal open(DurableStore store, @Nullable Path directory, Budget heap) {
         ChangeJournal journal =
-                new ChangeJournal(directory == null ? null : directory.resolve("move.changes"), store.data());
+                new ChangeJournal(directory == null ? null : directory.resolve("move.changes"), store.data(), heap);
         journal.load(directory != null && Files.isDirectory(DurableStore.directoryIn(directory)));
         store.listenToLog(journal);
         return journal;
@@ -316,7 +317,7 @@ public final class ChangeJournal implements LogListener {
         if (!id.equals(planId)) {
             planId = id;
             namespaces = Set.copyOf(only);
-            pending = new PendingChanges();
+            pending.clear();
             losses = 0;
             forgetPast();
             afterIndex = index;
@@ -363,7 +364,7 @@ public final class ChangeJournal implements LogListener {
     /** No migration runs. The next {@link #save} removes the file. */
     public synchronized void end() {
         planId = "";
-        pending = new PendingChanges();
+        pending.clear();
         awaited = null;
     }
 

@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import io.roster.proto.cluster.v1.ChangeSubject;
 import io.roster.proto.cluster.v1.JournalState;
 import io.roster.proto.cluster.v1.PendingChange;
+import io.roster.server.core.model.Budget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +19,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The entries of a {@link ChangeJournal}, at most one for each value. Guarded by the journal. */
+/**
+ * The entries of a {@link ChangeJournal}, at most one for each value. They count for their namespaces in the budget of
+ * the heap, which rejects further growth before it is in the log. Guarded by the journal.
+ */
 final class PendingChanges {
     private static final Logger log = LoggerFactory.getLogger(PendingChanges.class);
 
@@ -31,12 +35,25 @@ final class PendingChanges {
     /** Only metadata with ever new keys reaches it. */
     private static final int MAX_FIELDS = 10_000;
 
+    /** The memory of an entry without its texts, by estimate. */
+    private static final long CHANGE_BYTES = 300;
+
+    /** The same for a subject, with the state of its synchronization, which a pending change keeps alive. */
+    private static final long SUBJECT_BYTES = 1_000;
+
+    private static final long FINGERPRINT_BYTES = 8;
+
+    private final Budget heap;
     private final Map<ChangeSubject, Map<String, PendingChange>> bySubject = new HashMap<>();
 
     /** The subjects with new entries since {@link #takeChanged}. */
     private final Set<ChangeSubject> changed = new HashSet<>();
 
     private int size;
+
+    PendingChanges(Budget heap) {
+        this.heap = heap;
+    }
 
     /** Adds what the command at an index has done. */
     void record(ChangeSubject subject, SubjectData.Edit edit, long index) {
@@ -82,19 +99,42 @@ final class PendingChanges {
             }
             size++;
         }
-        bySubject.computeIfAbsent(subject, same -> new HashMap<>(2)).put(change.getPart(), change);
+        long ofSubject = bySubject.containsKey(subject) ? 0 : SUBJECT_BYTES;
+        PendingChange former =
+                bySubject.computeIfAbsent(subject, same -> new HashMap<>(2)).put(change.getPart(), change);
+        count(subject, ofSubject + bytes(change) - (former == null ? 0 : bytes(former)));
         changed.add(subject);
     }
 
     void remove(ChangeSubject subject, String part) {
         Map<String, PendingChange> parts = bySubject.get(subject);
-        if (parts != null && parts.remove(part) != null) {
-            size--;
-            if (parts.isEmpty()) {
-                bySubject.remove(subject);
-                changed.remove(subject);
-            }
+        PendingChange removed = parts == null ? null : parts.remove(part);
+        if (parts == null || removed == null) {
+            return;
         }
+        size--;
+        count(subject, -bytes(removed));
+        if (parts.isEmpty()) {
+            bySubject.remove(subject);
+            changed.remove(subject);
+            count(subject, -SUBJECT_BYTES);
+        }
+    }
+
+    private void count(ChangeSubject subject, long more) {
+        heap.count(Budget.namespace(subject.getNamespace()), more);
+    }
+
+    private static long bytes(PendingChange change) {
+        return CHANGE_BYTES
+                + change.getSubject().getSerializedSize()
+                + change.getPart().length()
+                + FINGERPRINT_BYTES * change.getReplacedCount()
+                + Budget.bytes(change.getFieldsList().toArray(String[]::new));
+    }
+
+    void clear() {
+        removeIf(any -> true);
     }
 
     void removeIf(Predicate<PendingChange> condition) {
@@ -121,7 +161,7 @@ final class PendingChanges {
      * @param lastIndex the last entry of the log that the other server has applied completely
      */
     void removeSettledBy(JournalState other, long lastIndex) {
-        PendingChanges theirs = new PendingChanges();
+        PendingChanges theirs = new PendingChanges(Budget.unlimited());
         other.getChangesList().forEach(theirs::put);
         for (PendingChange own : slice(other.getSlice(), other.getSlices()).toList()) {
             if (own.getFirstIndex() > other.getAfterIndex() && own.getLastIndex() <= lastIndex) {

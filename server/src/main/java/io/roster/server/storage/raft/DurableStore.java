@@ -146,7 +146,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 commands,
                 waiting,
                 disk);
-        this.budget = new HistoryBudget(configHistory.budget(), applier::state);
+        this.budget = new HistoryBudget(
+                configHistory.budget(), applier::state, registry.registry().budgets().heap());
         this.reserve =
                 new DiskReserve(disk, applier, commands, budget, () -> write(new ConfigCommand.Batch(List.of()), 0));
         this.log = new LocalLog(disk.directory(), isOnDisk, opener, commands, applier, waiting);

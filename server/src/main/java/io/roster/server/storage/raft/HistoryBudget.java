@@ -6,6 +6,7 @@ import io.roster.server.config.HistoryLimits;
 import io.roster.server.config.HistoryLosses;
 import io.roster.server.config.HistorySize;
 import io.roster.server.config.OldVersions;
+import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.Problem;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -31,6 +32,11 @@ final class HistoryBudget {
     private final @Nullable HistorySize configured;
     private final Supplier<DurableState> state;
 
+    /** Counts the memory of the history. It never makes the history shorter. */
+    private final Budget heap;
+
+    private long countedBytes;
+
     /** What the smallest disk has for configurations. */
     private volatile long diskBytes = Long.MAX_VALUE;
 
@@ -44,9 +50,10 @@ final class HistoryBudget {
     private long secondsUntilLog;
     private boolean hasWarned;
 
-    HistoryBudget(@Nullable HistorySize configured, Supplier<DurableState> state) {
+    HistoryBudget(@Nullable HistorySize configured, Supplier<DurableState> state, Budget heap) {
         this.configured = configured;
         this.state = state;
+        this.heap = heap;
     }
 
     void onDiskMeasured(long forConfigs) {
@@ -87,6 +94,9 @@ final class HistoryBudget {
     }
 
     void onSecond() {
+        long bytes = versions().droppable(true).memory();
+        heap.count("", bytes - countedBytes);
+        countedBytes = bytes;
         HistoryLosses losses = state.get().configs().takeLosses();
         if (!losses.isEmpty()) {
             quietSeconds = 0;

@@ -112,8 +112,8 @@ final class LogApplier implements CommandLog.Applier {
 
     /** Opens a log. Its content replaces the present state at once. */
     CommandLog open(CommandLog.Opener opener, Path directory) throws IOException {
+        DurableState next = newState.get();
         try {
-            DurableState next = newState.get();
             restored = next;
             logListener.onOpening(next);
             unwrittenSnapshots = new AtomicInteger();
@@ -125,6 +125,13 @@ final class LogApplier implements CommandLog.Applier {
             return opened;
         } finally {
             restored = null;
+            releaseUnlessShown(next);
+        }
+    }
+
+    private void releaseUnlessShown(DurableState next) {
+        if (!next.configs().equals(state.configs())) {
+            next.configs().release();
         }
     }
 
@@ -135,6 +142,7 @@ final class LogApplier implements CommandLog.Applier {
         var unused = next.configs().takeLosses();
         // In this order: a snapshot may be saved at any time.
         state = next;
+        before.configs().release();
         isLoaded = true;
         restored = null;
         listeners.showDifference(before, next);
@@ -281,9 +289,13 @@ final class LogApplier implements CommandLog.Applier {
         }
         // This server has missed so many commands that another one has sent a snapshot instead.
         DurableState next = newState.get();
-        next.load(file);
-        logListener.onReplaced(next, index);
-        show(next);
+        try {
+            next.load(file);
+            logListener.onReplaced(next, index);
+            show(next);
+        } finally {
+            releaseUnlessShown(next);
+        }
         return true;
     }
 }

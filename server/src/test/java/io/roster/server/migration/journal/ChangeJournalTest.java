@@ -9,6 +9,7 @@ import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.InstanceMatch;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.storage.raft.TestDurableData;
@@ -34,11 +35,12 @@ class ChangeJournalTest {
     /** One run of a server that follows a migration. */
     private final class Run {
         final TestDurableData state = new TestDurableData(folder);
+        final Budget heap = Budget.unlimited();
         final ChangeJournal journal;
         long index;
 
         Run(String server, StoredCommand... log) {
-            journal = new ChangeJournal(folder.resolve(server), state.data());
+            journal = new ChangeJournal(folder.resolve(server), state.data(), heap);
             journal.load(true);
             journal.onOpening(state.data());
             apply(log);
@@ -67,6 +69,21 @@ class ChangeJournalTest {
         void learnFrom(Run other) {
             journal.learn(List.of(other.journal.report()));
         }
+    }
+
+    @Test
+    void pendingChangesCountForTheirNamespaceUntilTheyAreDeliveredOrTheMigrationEnds() {
+        Run run = new Run("a");
+        run.journal.offerAll();
+        run.apply(REGISTER);
+        assertThat(run.heap.used(Budget.namespace("public"))).isPositive();
+        run.deliver();
+        assertThat(run.heap.used()).isZero();
+
+        run.apply(register(INSTANCE.withWeight(2)));
+        assertThat(run.heap.used()).isPositive();
+        run.journal.end();
+        assertThat(run.heap.used()).isZero();
     }
 
     private static StoredCommand register(Instance instance) {

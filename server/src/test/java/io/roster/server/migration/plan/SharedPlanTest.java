@@ -64,7 +64,7 @@ class SharedPlanTest {
                 RatisLog::open,
                 RatisLog::read,
                 new Workers())) {
-            ChangeJournal journal = ChangeJournal.open(store, folder);
+            ChangeJournal journal = ChangeJournal.open(store, folder, Budget.unlimited());
             SharedPlan shared = new SharedPlan(
                     Members.NONE,
                     journal,

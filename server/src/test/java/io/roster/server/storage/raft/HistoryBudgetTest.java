@@ -22,6 +22,7 @@ import io.roster.server.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -43,6 +44,7 @@ class HistoryBudgetTest {
     private static final int MIB = 1 << 20;
 
     private final TestNode node = TestNode.withOneLoop();
+    private final Budget heap = node.registry().budgets().heap();
     private Workers workers = new Workers();
 
     @TempDir
@@ -76,6 +78,55 @@ class HistoryBudgetTest {
         assertThat(versions("orders")).isEqualTo(3);
         assertThat(problemsAfter(1)).singleElement().asString().contains("CONFIG_HISTORY", "max-held-bytes");
         assertThat(problemsAfter(3_600)).isEmpty();
+    }
+
+    @Test
+    void aFullHeapBudgetRejectsOnlyGrowthAndDropsNoHistory() throws IOException {
+        open(MIB, (directory, applier) -> new MemberLog(applier));
+        long first = publish("young", 3);
+        IntStream.range(0, 20).forEach(i -> publish("orders", 3));
+        store().reserve().onSecond();
+        assertThat(heap.used()).isEqualTo(store().configs().heldBytes());
+        heap.count("clients", heap.max() - heap.used());
+
+        assertThatThrownBy(() -> publish("new", 3)).hasMessageContaining("bytes of memory");
+        publish("orders", 3);
+        store().execute(new ConfigCommand.Rollback(key("young"), first, ConfigCommand.Condition.NONE, change()))
+                .join();
+        store().execute(new ConfigCommand.Remove(key("young"), "", ConfigCommand.Condition.NONE, change()))
+                .join();
+
+        assertThat(versions("orders")).isEqualTo(21);
+    }
+
+    @Test
+    void aNamespaceThatHasUsedUpItsShareOfTheHeapGetsNoNewConfigurations() throws IOException {
+        open(MIB, (directory, applier) -> new MemberLog(applier));
+        String namespace = Budget.namespace(key("new").namespace());
+        heap.count(namespace, heap.maxOf(namespace));
+
+        assertThatThrownBy(() -> publish("new", 3)).hasMessageContaining("bytes of memory of " + namespace);
+    }
+
+    @Test
+    void aReplacedOrUnreadableStateIsNoLongerCounted() throws IOException {
+        List<CommandLog.Applier> appliers = new ArrayList<>();
+        open(MIB, (directory, applier) -> {
+            appliers.add(applier);
+            return new MemberLog(applier);
+        });
+        publish("orders", 3);
+        long ofOneState = heap.used();
+        Path snapshot = folder.resolve("snapshot");
+        appliers.get(0).snapshot().writeTo(snapshot);
+
+        appliers.get(0).load(snapshot);
+        assertThat(heap.used()).isEqualTo(ofOneState).isPositive();
+
+        byte[] whole = Files.readAllBytes(snapshot);
+        Files.write(snapshot, Arrays.copyOf(whole, whole.length - 1));
+        assertThatThrownBy(() -> appliers.get(0).load(snapshot)).isInstanceOf(IOException.class);
+        assertThat(heap.used()).isEqualTo(ofOneState);
     }
 
     @Test
@@ -253,7 +304,7 @@ class HistoryBudgetTest {
                 node.registry(),
                 node.clients(),
                 limits,
-                new Budget("bytes", memory, 0.5, ""),
+                heap.part("bytes", memory, 0.5, ""),
                 (directory, applier) -> {
                     CommandLog next = opener.open(directory, applier);
                     log = next;
