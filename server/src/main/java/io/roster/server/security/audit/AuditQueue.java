@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.security.audit;
 
+import io.roster.server.core.model.Budget;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -10,17 +11,18 @@ import java.util.List;
 /** The events of one budget that are not on disk. Guarded by its own lock; thread: any. */
 final class AuditQueue {
 
-    /** About 10,000 ordinary events. */
+    /** About 10,000 ordinary events of one caller. Those of others still fit then. */
     private static final int MAX_BYTES = 4 << 20;
 
     private final Deque<AuditEvent> events = new ArrayDeque<>();
-    private int bytes;
+    private final Budget memory =
+            new Budget("bytes of audit events", (long) (MAX_BYTES / Budget.MOST), Budget.MOST, "repair the disk");
     private long lost;
     private long lostSinceMs;
 
-    /** Adds an event. Returns false, and counts it as lost, if the queue is full. */
+    /** Adds an event. Returns false, and counts it as lost, if its caller has used up its share. */
     synchronized boolean offer(AuditEvent event) {
-        if (bytes < MAX_BYTES) {
+        if (memory.fits(event.caller(), 1)) {
             add(event);
             return true;
         }
@@ -57,12 +59,13 @@ final class AuditQueue {
 
     synchronized void removeOldest(int count) {
         for (int i = 0; i < count; i++) {
-            bytes -= events.remove().bytes();
+            AuditEvent removed = events.remove();
+            memory.count(removed.caller(), -removed.bytes());
         }
     }
 
     private void add(AuditEvent event) {
         events.add(event);
-        bytes += event.bytes();
+        memory.count(event.caller(), event.bytes());
     }
 }

@@ -12,19 +12,18 @@ import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.text.ErrorText;
 import java.text.ParseException;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -83,8 +82,8 @@ public final class LoginTokens {
      */
     private volatile Map<String, Claims> verified = newCache();
 
-    /** The logouts at this server. They apply here even if they cannot be stored in the {@link Logouts}. */
-    private final Set<String> ended = Collections.newSetFromMap(newCache());
+    /** A lone user can have as many as the cache has tokens. */
+    private final EndedLogins ended = new EndedLogins((int) Math.ceil(CACHE_SIZE / Budget.MOST));
 
     /**
      * The claims of a signed token.
@@ -329,11 +328,12 @@ public final class LoginTokens {
     Logout end(String token) {
         try {
             Claims claims = check(token);
-            ended.add(claims.login());
             long now = wallMs.getAsLong();
             // A copy of the token may have been renewed.
             long untilMs = Math.max(claims.credential().expiresMs(), now + LONGEST_SESSION_MS + lifetimeMs);
-            return new Logout(claims.login(), claims.subject(), now, untilMs);
+            Logout logout = new Logout(claims.login(), claims.subject(), now, untilMs);
+            ended.add(logout);
+            return logout;
         } catch (RegistryException invalid) {
             return null;
         }

@@ -8,10 +8,12 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import io.roster.server.core.model.Budget;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.text.Text;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -25,22 +27,30 @@ public final class PolledSubscriptions {
     /** Long enough for a client that polls the members of a cluster in turns. */
     static final Duration LIFETIME = Duration.ofMinutes(10);
 
-    /** An entry takes about 100 bytes. A current login adds a dropped one again with its next poll. */
+    /** An entry takes about 100 bytes. A current login that has no room for one tries again with its next poll. */
     private static final long MAX_ENTRIES = Runtime.getRuntime().maxMemory() / 4_096;
 
     private final Function<Caller, Standing> standing;
     private final HashFunction digest;
 
-    /** By digests, so that long names take no more memory. */
-    private final Cache<Long, Boolean> polled;
+    private final Budget room;
+
+    /** The users, by digests, so that long names take no more memory. */
+    private final Cache<Long, String> polled;
 
     /** @param nowMs a monotonic clock */
     public PolledSubscriptions(Function<Caller, Standing> standing, LongSupplier nowMs) {
+        this(standing, nowMs, MAX_ENTRIES);
+    }
+
+    PolledSubscriptions(Function<Caller, Standing> standing, LongSupplier nowMs, long maxEntries) {
         SecureRandom keys = new SecureRandom();
         this.standing = standing;
         this.digest = Hashing.sipHash24(keys.nextLong(), keys.nextLong());
+        Budget entries = new Budget("polled subscriptions", maxEntries, Budget.MOST, "poll for less");
+        this.room = entries;
         this.polled = CacheBuilder.newBuilder()
-                .maximumSize(MAX_ENTRIES)
+                .<Long, String>removalListener(removed -> entries.count(Objects.requireNonNull(removed.getValue()), -1))
                 .expireAfterWrite(LIFETIME)
                 .ticker(new Ticker() {
                     @Override
@@ -61,11 +71,24 @@ public final class PolledSubscriptions {
             return true;
         }
         long key = key(caller, name);
-        if (standing.apply(caller) != Standing.CURRENT && polled.getIfPresent(key) == null) {
+        boolean isKnown = polled.getIfPresent(key) != null;
+        if (!isKnown && standing.apply(caller) != Standing.CURRENT) {
             return false;
         }
-        polled.put(key, true);
+        String user = caller.principal().name();
+        if (isKnown || hasRoom(user)) {
+            // An entry that this one replaces is subtracted as removed.
+            room.count(user, 1);
+            polled.put(key, user);
+        }
         return true;
+    }
+
+    private boolean hasRoom(String user) {
+        if (!room.fits(user, 1)) {
+            polled.cleanUp();
+        }
+        return room.fits(user, 1);
     }
 
     /** Whether the caller's user has polled for this from the caller's host. */
