@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server;
 
+import io.roster.server.core.model.Budget;
 import io.roster.server.settings.ResourceLimits;
 import io.roster.server.settings.ServerConfig;
 import io.roster.server.settings.Setting;
+import io.roster.server.transport.ConnectionMemory;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.PlainTextClients;
 import io.roster.server.transport.PortConfig;
@@ -20,24 +22,26 @@ record PortConfigs(PortConfig main, PortConfig grpc, ResourceLimits resources, C
         ResourceLimits limits = config.resourceLimits();
         UnreadResponses unread = limits.unreadResponses();
         PartialMessageBudget requests = config.partialMessages(unread);
+        Budget heap = base.node().registry().budgets().heap();
+        ConnectionMemory memory = new ConnectionMemory(heap, System::nanoTime);
         PlainTextClients plainText = new PlainTextClients();
         PlainTextClients allowed = config.isOn(Setting.ALLOW_PLAIN_TEXT) ? plainText : null;
         PortConfig main = new PortConfig(
                 new InetSocketAddress(config.bind(), config.port()),
                 base.tls(),
                 allowed,
-                limits.mainPort(requests, unread),
+                limits.mainPort(requests, unread, memory),
                 config.trustedProxies());
         PortConfig grpc = new PortConfig(
                 new InetSocketAddress(config.bind(), config.grpcPort()),
                 base.tls(),
                 allowed,
-                limits.grpcPort(requests, unread),
+                limits.grpcPort(requests, unread, memory),
                 config.trustedProxies());
         ClientLimits clients = new ClientLimits(
                 List.of(grpc.limits(), main.limits()),
                 unread,
-                config.listeningMemory(base.node().registry().budgets().heap()),
+                config.listeningMemory(heap),
                 base.streams(),
                 plainText::hosts);
         return new PortConfigs(main, grpc, limits, clients);

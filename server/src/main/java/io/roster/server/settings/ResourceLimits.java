@@ -5,6 +5,7 @@ package io.roster.server.settings;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.roster.server.transport.ConnectionLimit;
+import io.roster.server.transport.ConnectionMemory;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.PortLimits;
 import io.roster.server.transport.UnreadResponses;
@@ -142,23 +143,25 @@ public record ResourceLimits(
     }
 
     /** New limits for the gRPC port; no connection is counted yet. */
-    public PortLimits grpcPort(PartialMessageBudget requests, UnreadResponses unread) {
+    public PortLimits grpcPort(PartialMessageBudget requests, UnreadResponses unread, ConnectionMemory memory) {
         return new PortLimits(
                 new ConnectionLimit(Setting.MAX_CONNECTIONS.key(), grpcConnections, grpcPerAddress, System::nanoTime),
                 requests,
-                unread);
+                unread,
+                memory);
     }
 
     /**
      * New limits for the main port; no connection is counted yet. They only bound the connections of one address: the
      * port stops accepting at the total maximum, so further connections wait and are not closed.
      */
-    public PortLimits mainPort(PartialMessageBudget requests, UnreadResponses unread) {
+    public PortLimits mainPort(PartialMessageBudget requests, UnreadResponses unread, ConnectionMemory memory) {
         return new PortLimits(
                 new ConnectionLimit(
                         Setting.MAX_HTTP_CONNECTIONS.key(), Integer.MAX_VALUE, httpPerAddress, System::nanoTime),
                 requests,
-                unread);
+                unread,
+                memory);
     }
 
     /** The settings for people, with these limits in place of the configured values. */

@@ -7,6 +7,8 @@
  * authentication. {@code ClientHosts} adds the one that the client reports, which limits, permissions and audit never
  * use.
  *
+ * <p>Connections, and requests while they are open, count toward the budget of the heap; see {@code ConnectionMemory}.
+ *
  * <p>Before it is parsed, a request reserves memory from the {@code PartialMessageBudget} as it arrives and is decoded,
  * on an event loop that cannot wait for a turn. A long request counts three times from its first bytes, so few arrive
  * at once. It shares that memory with {@code UnreadResponses}, which keeps the direct memory of both near a twelfth of

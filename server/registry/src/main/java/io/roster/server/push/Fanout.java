@@ -203,7 +203,7 @@ public final class Fanout implements SnapshotListener {
         return registry.clock().rising();
     }
 
-    Registry registry() {
+    public Registry registry() {
         return registry;
     }
 

@@ -40,6 +40,12 @@ public final class CallerAttributes {
                 .build();
     }
 
+    /** The {@link Caller#authenticatedName} of a call. */
+    static String account(Attributes call) {
+        Principal principal = call.get(PRINCIPAL);
+        return principal == null ? "" : new Caller(principal, "").authenticatedName();
+    }
+
     /** The caller of the call that has these attributes. */
     public static Caller of(AccessControl access, Attributes call) {
         return access.caller(call.get(PRINCIPAL), PeerAddress.of(call).address());

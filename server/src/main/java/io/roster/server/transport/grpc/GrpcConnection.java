@@ -10,7 +10,9 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.roster.server.client.ClientConnection;
+import io.roster.server.transport.ConnectionMemory;
 import io.roster.server.transport.UnreadResponses;
+import io.roster.server.transport.netty.ConnectionMemoryHandler;
 import io.roster.server.transport.netty.Connections;
 import io.roster.server.transport.netty.NewConnections;
 import java.net.InetSocketAddress;
@@ -29,6 +31,9 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter implement
 
     static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("grpc-connection");
 
+    /** The heap of a connection without calls, by estimate. With one stream and its client, 12.8 KiB were measured. */
+    static final int BYTES = 8 << 10;
+
     /** Needs less memory than an object for each connection. */
     private static final AtomicIntegerFieldUpdater<GrpcConnection> UNREAD =
             AtomicIntegerFieldUpdater.newUpdater(GrpcConnection.class, "unreadBytes");
@@ -41,12 +46,16 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter implement
     private final UnreadResponses unread;
     private final NewConnections fresh;
     private final @Nullable Channel channel;
+    private final ConnectionMemory.Charge charge;
 
     /** Whether it has made a call. */
     private boolean hasCalled;
 
     /** Whether it has made an authorized call. */
     private boolean isUsed;
+
+    /** The account of its first authorized call; empty if that was anonymous, or if there is none. */
+    private volatile String account = "";
 
     /** See {@link #countSilence}; confined to the loop of the connection. */
     private byte silence;
@@ -73,6 +82,7 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter implement
         this.unread = unread;
         this.fresh = fresh;
         this.channel = channel;
+        this.charge = ConnectionMemoryHandler.chargeOf(channel);
     }
 
     /** Creates the object of each connection of a port. */
@@ -111,9 +121,18 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter implement
                 : connection;
     }
 
-    /** A call was authorized: its connection is not closed to make room for others. */
-    public static void onAuthorized(Attributes call) {
-        of(call).use();
+    /** A call was authorized: its connection is not closed to make room for others, if the account has room for it. */
+    public static void onAuthorized(Attributes call, String account) {
+        of(call).use(account);
+    }
+
+    /** The memory of the connection and its open calls. */
+    public ConnectionMemory.Charge charge() {
+        return charge;
+    }
+
+    String account() {
+        return account;
     }
 
     @Override
@@ -201,9 +220,11 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter implement
     }
 
     /** The connection has made an authorized call. */
-    void use() {
+    void use(String caller) {
+        charge.tryAdmit(caller);
         if (!isUsed) {
             isUsed = true;
+            account = caller;
             if (channel != null) {
                 fresh.remove(channel);
             }

@@ -15,6 +15,7 @@ import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.PortConfig;
+import io.roster.server.transport.netty.ConnectionMemoryHandler;
 import io.roster.server.transport.netty.HeaderTableLimit;
 import io.roster.server.transport.netty.Http2Server;
 import io.roster.server.transport.netty.NettyEventLoops;
@@ -97,6 +98,7 @@ public final class GrpcEndpoint implements Http2Server {
                 services.isServing());
         ServerChannel listener = loops.newListener(port.limits().connections(), fresh, port.proxies());
         listener.config().setAutoRead(false);
+        listener.pipeline().addLast(new ConnectionMemoryHandler(port.limits().memory(), GrpcConnection.BYTES));
         if (port.tls() != null) {
             listener.pipeline().addLast(new TlsConnections(TlsContexts.forGrpc(port.tls()), port.plainText(), loops));
         }

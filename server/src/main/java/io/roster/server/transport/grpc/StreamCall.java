@@ -7,6 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.roster.server.client.CloseReason;
 import io.roster.server.client.PrincipalUsage;
+import io.roster.server.core.model.Budget;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Fanout;
@@ -38,12 +39,16 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
     /** The rate of requests is checked once per this number: reading the clock for each would cost too much. */
     private static final int CHECKED_REQUESTS = 1_024;
 
+    /** The heap of a stream without its connection, by estimate; see {@link GrpcConnection#BYTES}. */
+    static final int BYTES = 4_608;
+
     private final Fanout fanout;
     private final EventLoop loop;
     private final StreamLimits limits;
     private final PeerAddress peer;
     private final GrpcOutboundStream out;
     private final Attributes attributes;
+    private final Budget.Reservation memory;
     private OpenCalls.Entry revocable = OpenCalls.Entry.NONE;
     private boolean isCounted;
     private boolean hasEnded;
@@ -59,6 +64,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
         this.limits = limits;
         this.attributes = call.getAttributes();
         this.peer = PeerAddress.of(call.getAttributes());
+        this.memory = fanout.registry().budgets().heap().reservation(CallerAttributes.account(attributes));
         this.countedSinceMs = loop.nowMs();
         this.out =
                 new GrpcOutboundStream(call, reason -> end(CloseReason.LOST, reason), () -> loop.execute(this::onRoom));
@@ -70,6 +76,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
             try {
                 limits.enter(peer);
                 isCounted = true;
+                reserveMemory();
                 out.open();
                 onOpen();
                 revocable = CallerAttributes.endWhenRevoked(attributes, revoked -> onLoop(() -> refuse(revoked)));
@@ -79,6 +86,19 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
             }
         });
         return this;
+    }
+
+    /** A stream without credentials leaves its connection replaceable, so that such streams cannot keep others out. */
+    private void reserveMemory() {
+        GrpcConnection connection = GrpcConnection.of(attributes);
+        try {
+            if (connection.isUsed()) {
+                connection.charge().admit(CallerAttributes.account(attributes));
+            }
+            memory.add(BYTES);
+        } catch (RegistryException full) {
+            throw limits.refused(peer, full);
+        }
     }
 
     /** The stream was admitted. */
@@ -102,6 +122,11 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
 
     protected final EventLoop loop() {
         return loop;
+    }
+
+    /** What the stream counts toward the budget of the heap, until its call is over. */
+    protected final Budget.Reservation memory() {
+        return memory;
     }
 
     protected final PeerAddress peer() {
@@ -142,6 +167,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
 
     private void onCallOver(String message) {
         out.releaseUnread();
+        memory.end();
         revocable.remove();
         if (isCounted) {
             isCounted = false;

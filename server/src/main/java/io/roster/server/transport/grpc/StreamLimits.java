@@ -77,6 +77,11 @@ public final class StreamLimits {
         return refusal.retryAfter(retryAfterMs);
     }
 
+    /** Counts a stream that was rejected for lack of memory, and returns the error. */
+    RegistryException refused(PeerAddress peer, RegistryException refusal) {
+        return refused(peer, refusal, RETRY_AFTER_MS);
+    }
+
     /** The number of refused streams since the start. */
     public long rejectedCount() {
         return rejections.count();

@@ -12,13 +12,15 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.roster.server.core.model.LargeValue;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.transport.ConnectionMemory;
 import io.roster.server.transport.ResponseSize;
 import io.roster.server.transport.UnreadResponses;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts the responses of unary calls until the client has read them, and refuses a long response if there is no memory
- * for it. Streams count their messages themselves; see {@link GrpcOutboundStream}. Thread: any.
+ * Counts unary calls until they have ended, and their responses until the client has read them. It refuses a call or a long
+ * response if there is no memory for it. A {@link StreamCall} counts itself and its messages. Thread: any.
  *
  * @param callsPerSecond the maximum number of unary calls per second of one connection
  * @param isAuthorized whether a call shows that its client is authorized.
@@ -34,40 +36,70 @@ record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond, LongAdder runn
     /** The memory of an answered call besides its response. */
     private static final int CALL_BYTES = 2_048;
 
+    /** The memory of an open call with a small request, by estimate. */
+    static final int OPEN_CALL_BYTES = 4_096;
+
+    /** The start of the names of gRPC's own services, such as health and reflection. They use no {@link StreamCall}. */
+    private static final String OF_LIBRARY = "grpc.";
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         GrpcConnection connection = GrpcConnection.of(call.getAttributes());
         if (isAuthorized) {
-            connection.use();
+            connection.use(CallerAttributes.account(call.getAttributes()));
         } else {
             connection.onCall();
         }
-        if (call.getMethodDescriptor().getType() != MethodDescriptor.MethodType.UNARY) {
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        boolean isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
+        if (!isUnary && !method.getFullMethodName().startsWith(OF_LIBRARY)) {
             return next.startCall(call, headers);
         }
-        if (!connection.countCall(callsPerSecond, System.nanoTime())) {
+        if (isUnary && !connection.countCall(callsPerSecond, System.nanoTime())) {
             call.close(
                     Status.RESOURCE_EXHAUSTED.withDescription("requests-per-second: limit of " + callsPerSecond
                             + " reached (use more connections, or raise the limit)"),
                     RetryPushback.of(RETRY_AFTER_MS));
             return new ServerCall.Listener<>() {};
         }
-        Counted<Q, R> counted = new Counted<>(call, connection);
-        ServerCall.Listener<Q> started = next.startCall(counted, headers);
+        ConnectionMemory.Charge charge = connection.charge();
+        try {
+            charge.add(OPEN_CALL_BYTES);
+        } catch (RegistryException full) {
+            GrpcErrors.close(call, full);
+            return new ServerCall.Listener<>() {};
+        }
+        return isUnary
+                ? startUnary(new Counted<>(call, connection), headers, next)
+                : whenOver(next.startCall(call, headers), () -> charge.remove(OPEN_CALL_BYTES));
+    }
+
+    private <Q, R> ServerCall.Listener<Q> startUnary(Counted<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        ConnectionMemory.Charge charge = call.connection.charge();
+        int authorized = isAuthorized ? 1 : 0;
+        ServerCall.Listener<Q> started = next.startCall(call, headers);
         running.increment();
-        return new SimpleForwardingServerCallListener<>(started) {
+        charge.countRunning(authorized);
+        return whenOver(started, () -> {
+            running.decrement();
+            charge.countRunning(-authorized);
+            charge.remove(OPEN_CALL_BYTES);
+            call.release();
+        });
+    }
+
+    private static <Q> ServerCall.Listener<Q> whenOver(ServerCall.Listener<Q> listener, Runnable task) {
+        return new SimpleForwardingServerCallListener<>(listener) {
             @Override
             public void onComplete() {
-                running.decrement();
-                counted.release();
+                task.run();
                 super.onComplete();
             }
 
             @Override
             public void onCancel() {
-                running.decrement();
-                counted.release();
+                task.run();
                 super.onCancel();
             }
         };

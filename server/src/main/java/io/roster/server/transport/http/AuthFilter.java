@@ -208,6 +208,9 @@ record AuthFilter(AccessControl access, BrowserPolicy browsers) {
         Caller caller = access.caller(principal, exchange.from());
         exchange.authenticated(caller, access.openCalls());
         access.authorizeCall(caller, route.permission(), exchange.action());
+        if (principal != null || !access.isOn()) {
+            exchange.admitConnection();
+        }
         exchange.decode(route);
         Predicate<Exchange> ofClients = route.ofClients();
         if (caller.principal().isAnonymous() && ofClients != null && !ofClients.test(exchange)) {

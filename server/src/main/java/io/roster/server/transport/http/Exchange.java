@@ -242,6 +242,11 @@ public final class Exchange {
         openCalls = calls;
     }
 
+    /** The request is authorized: its connection is not closed to make room for others, if the account has room for it. */
+    void admitConnection() {
+        connection.charge().tryAdmit(caller().authenticatedName());
+    }
+
     /** Adds a request that stays open to the {@link OpenCalls}. */
     public OpenCalls.Entry endWhenRevoked(Consumer<RegistryException> end) {
         OpenCalls calls = openCalls;

@@ -19,6 +19,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.roster.server.transport.ConnectionMemory;
 import io.roster.server.transport.netty.Connections;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -44,9 +45,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
      */
     private static final long REFUSED_MS = 10_000;
 
+    /** The heap of a connection with a short request, by estimate. */
+    static final int BYTES = 5 << 10;
+
     private final HttpConnections all;
     private final RequestHandler handler;
     private final Channel channel;
+
+    /** With HTTP/2, that of the whole connection. */
+    private final ConnectionMemory.Charge charge;
+
+    /** Whether {@link #charge} counts the present request as running. */
+    private boolean isRunning;
 
     /** The request that is read or answered. */
     private @Nullable Exchange exchange;
@@ -91,10 +101,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** When the last complete request has arrived or a part of its response was written, in seconds. */
     private volatile int progressAt;
 
-    HttpConnection(HttpConnections all, RequestHandler handler, Channel channel) {
+    HttpConnection(HttpConnections all, RequestHandler handler, Channel channel, ConnectionMemory.Charge charge) {
         this.all = all;
         this.handler = handler;
         this.channel = channel;
+        this.charge = charge;
         this.readAt = all.now();
         this.progressAt = readAt;
     }
@@ -102,6 +113,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** Thread: any. */
     Channel channel() {
         return channel;
+    }
+
+    /** Thread: any. */
+    ConnectionMemory.Charge charge() {
+        return charge;
+    }
+
+    private void setRunning(boolean next) {
+        if (isRunning != next) {
+            isRunning = next;
+            charge.countRunning(next ? 1 : -1);
+        }
     }
 
     /** Whether the request that is being answered has the method HEAD. */
@@ -118,6 +141,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         all.remove(this);
+        setRunning(false);
         endBody();
         if (waiting != null) {
             waiting.forEach(ReferenceCountUtil::release);
@@ -194,6 +218,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             body = null;
             progressAt = all.now();
             isAnswering = true;
+            setRunning(true);
             begun.received(whole);
             handler.handle(begun);
         } else if (timeLimit == null && !whole.isKnown()) {
@@ -346,6 +371,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** The response is written: reads the next request, or closes the connection. */
     private void end() {
+        setRunning(false);
         if (isRefused && !isRead) {
             if (channel instanceof DuplexChannel socket && Connections.session(channel) == null) {
                 socket.shutdownOutput();

@@ -12,6 +12,7 @@ import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.security.AccessControl;
 import io.roster.server.transport.PortConfig;
+import io.roster.server.transport.netty.ConnectionMemoryHandler;
 import io.roster.server.transport.netty.Connections;
 import io.roster.server.transport.netty.Http2Server;
 import io.roster.server.transport.netty.NettyEventLoops;
@@ -107,6 +108,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 context.fireChannelRead(accepted);
             }
         });
+        listener.pipeline().addLast(new ConnectionMemoryHandler(port.limits().memory(), HttpConnection.BYTES));
         return listener;
     }
 

@@ -8,8 +8,11 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.transport.ConnectionLimit;
+import io.roster.server.transport.ConnectionMemory;
 import io.roster.server.transport.PortConfig;
+import io.roster.server.transport.netty.ConnectionMemoryHandler;
 import io.roster.server.transport.netty.Connections;
 import io.roster.server.transport.netty.FirstBytes;
 import io.roster.server.transport.netty.Http2Server;
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * connection.
  */
 final class MainPortConnections extends ChannelInitializer<Channel> {
+
+    /** The heap of a request over HTTP/2 with the 8 KiB of headers that gRPC allows, by estimate. */
+    private static final int HTTP_2_REQUEST_BYTES = 16 << 10;
 
     private final PortConfig port;
     private final @Nullable SslContext tls;
@@ -55,9 +61,10 @@ final class MainPortConnections extends ChannelInitializer<Channel> {
             pipeline.addLast(TlsContexts.handler(tls, port.plainText(), connection));
             rejected.watch(connection);
         }
+        ConnectionMemory.Charge charge = ConnectionMemoryHandler.chargeOf(connection);
         // From the start, so that a connection which says nothing is closed like an idle one.
-        RequestDecoder decoder = new RequestDecoder(decoding);
-        HttpConnection requests = new HttpConnection(connections, handler, connection);
+        RequestDecoder decoder = new RequestDecoder(decoding, charge);
+        HttpConnection requests = new HttpConnection(connections, handler, connection, charge);
         ResponseEncoder encoder = new ResponseEncoder(requests);
         FirstBytes first = new FirstBytes((isHttp2, proceed) -> {
             if (isHttp2) {
@@ -94,8 +101,15 @@ final class MainPortConnections extends ChannelInitializer<Channel> {
         if (!limit.enter(from, isProxy, () -> false) || !hasRoom) {
             return false;
         }
+        ConnectionMemory.Charge charge = ConnectionMemoryHandler.chargeOf(connection);
+        try {
+            charge.add(HTTP_2_REQUEST_BYTES);
+        } catch (RegistryException full) {
+            return false;
+        }
+        Connections.whenLeft(stream, () -> charge.remove(HTTP_2_REQUEST_BYTES));
         http2.onRequest(connection);
-        stream.pipeline().addLast(new HttpConnection(connections, handler, stream));
+        stream.pipeline().addLast(new HttpConnection(connections, handler, stream, charge));
         return true;
     }
 }

@@ -7,10 +7,15 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.DecoderResult;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequestDecoder;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.transport.ConnectionMemory;
+import io.roster.server.transport.PartialMessageBudget;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -19,7 +24,10 @@ import java.util.regex.Pattern;
 /**
  * Netty's decoder of HTTP/1.1 requests, with a stricter check of chunk sizes. Netty ignores what follows a space, so it
  * reads {@code 3 9} as 3 (CVE-2026-93574). A proxy that reads another size would disagree on where the next request
- * begins. Confined to the loop of its connection.
+ * begins.
+ *
+ * <p>It also charges the connection for its largest head and small body. The charge does not shrink, because Netty keeps
+ * the buffer of the longest line. Confined to the loop of its connection.
  */
 final class RequestDecoder extends HttpRequestDecoder {
 
@@ -29,13 +37,30 @@ final class RequestDecoder extends HttpRequestDecoder {
     private static final int CRLF_BYTES = 2;
     private static final long NO_CHUNK = -1;
 
+    /** The memory of a header without its characters, by estimate. */
+    private static final int HEADER_BYTES = 100;
+
+    /** {@link HttpConnection#BYTES} includes this much of a request. */
+    private static final int INCLUDED_BYTES = 2_048;
+
+    private final ConnectionMemory.Charge charge;
+
+    /** The memory of the present request, without a body that {@link PartialMessageBudget} counts. */
+    private long requestBytes;
+
+    private long chargedBytes = INCLUDED_BYTES;
+
+    /** Whether the request line, headers or trailers come next. */
+    private boolean isInHead = true;
+
     /** How many bytes Netty has to read before the next chunk size, or {@link #NO_CHUNK} if none follows. */
     private long bytesBeforeSize = NO_CHUNK;
 
     private boolean isMalformed;
 
-    RequestDecoder(HttpDecoderConfig config) {
+    RequestDecoder(HttpDecoderConfig config, ConnectionMemory.Charge charge) {
         super(config);
+        this.charge = charge;
     }
 
     /** Each call of Netty's method stops at the end of the headers or of a chunk, so no size is read unchecked. */
@@ -54,14 +79,59 @@ final class RequestDecoder extends HttpRequestDecoder {
         if (bytesBeforeSize > 0) {
             bytesBeforeSize -= bytes.readerIndex() - start;
         }
+        if (isInHead) {
+            // A line is in Netty's buffer and in a string.
+            requestBytes += 2L * (bytes.readerIndex() - start);
+        }
+        long neededBytes = 0;
         for (int i = known; i < parts.size(); i++) {
-            if (parts.get(i) instanceof LastHttpContent) {
-                bytesBeforeSize = NO_CHUNK;
-            } else if (parts.get(i) instanceof HttpRequest head
-                    && head.decoderResult().isSuccess()
-                    && HttpUtil.isTransferEncodingChunked(head)) {
-                bytesBeforeSize = 0;
+            if (parts.get(i) instanceof HttpRequest head) {
+                onHead(head);
             }
+            if (parts.get(i) instanceof LastHttpContent) {
+                neededBytes = requestBytes;
+                bytesBeforeSize = NO_CHUNK;
+                requestBytes = 0;
+                isInHead = true;
+            }
+        }
+        long incompleteLine = isInHead && parts.size() == known ? bytes.readableBytes() : 0;
+        charge(Math.max(neededBytes, requestBytes + incompleteLine), parts, known);
+    }
+
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        requestBytes += HEADER_BYTES;
+        return super.splitHeaderName(line, start, length);
+    }
+
+    private void onHead(HttpRequest head) {
+        isInHead = false;
+        if (head.decoderResult().isFailure()) {
+            return;
+        }
+        if (HttpUtil.isTransferEncodingChunked(head)) {
+            bytesBeforeSize = 0;
+            requestBytes += PartialMessageBudget.SMALL_BYTES;
+        } else {
+            requestBytes += Math.min(HttpUtil.getContentLength(head, 0L), PartialMessageBudget.SMALL_BYTES);
+        }
+    }
+
+    /** If there is no memory, the request fails: with the first of its new parts, or with an additional one. */
+    private void charge(long neededBytes, List<Object> parts, int known) {
+        if (neededBytes <= chargedBytes) {
+            return;
+        }
+        try {
+            charge.add(neededBytes - chargedBytes);
+            chargedBytes = neededBytes;
+        } catch (RegistryException full) {
+            isMalformed = true;
+            if (parts.size() == known) {
+                parts.add(createInvalidMessage());
+            }
+            ((HttpObject) parts.get(known)).setDecoderResult(DecoderResult.failure(full));
         }
     }
 
@@ -74,6 +144,7 @@ final class RequestDecoder extends HttpRequestDecoder {
         Matcher line = SIZE_LINE.matcher(bytes.toString(bytes.readerIndex(), length, StandardCharsets.ISO_8859_1));
         if (line.matches()) {
             long size = Long.parseLong(line.group(1), 16);
+            isInHead = size == 0;
             bytesBeforeSize = size == 0 ? NO_CHUNK : length + size + CRLF_BYTES;
         } else {
             isMalformed = true;

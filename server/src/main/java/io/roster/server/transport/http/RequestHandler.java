@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.TooLongHttpLineException;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.RejectedClients;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.text.CommandLineText;
@@ -113,9 +114,11 @@ final class RequestHandler {
         }
     }
 
-    /** The error for a request that is no HTTP or is too long. */
+    /** The error for a request that is no HTTP, is too long, or has a head for which there is no memory. */
     HttpError unreadable(Throwable cause) {
-        if (cause instanceof TooLongHttpLineException) {
+        if (cause instanceof RegistryException full) {
+            return PlainApi.INSTANCE.error(full);
+        } else if (cause instanceof TooLongHttpLineException) {
             return HttpError.of(
                     414, "the request line is too long (expected: at most " + limits.lineBytes() + " bytes)");
         } else if (cause instanceof TooLongHttpHeaderException) {

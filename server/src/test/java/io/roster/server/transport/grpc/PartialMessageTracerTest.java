@@ -56,7 +56,7 @@ class PartialMessageTracerTest {
 
     @Test
     void aUnaryRequestAndItsDecodedFormCountUntilTheCallHasEnded() {
-        GrpcConnection.onAuthorized(connection);
+        GrpcConnection.onAuthorized(connection, "shop");
         ServerStreamTracer call = call(RegistryGrpc.getRegisterInstanceMethod());
         call.inboundWireSize(MIB);
         call.inboundMessageRead(1, MIB, MIB);
@@ -85,7 +85,7 @@ class PartialMessageTracerTest {
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining("too many large requests without known credentials");
         second.inboundWireSize(PartialMessageBudget.SMALL_BYTES);
-        GrpcConnection.onAuthorized(connection);
+        GrpcConnection.onAuthorized(connection, "shop");
         second.inboundWireSize(10 * MIB);
         first.streamClosed(Status.OK);
         second.streamClosed(Status.OK);
@@ -120,7 +120,7 @@ class PartialMessageTracerTest {
         call.inboundMessageRead(1, 1_000, -1);
         call.inboundUncompressedSize(PartialMessageBudget.PUBLIC_BYTES);
         assertThatThrownBy(() -> call.inboundUncompressedSize(1)).isInstanceOf(RegistryException.class);
-        GrpcConnection.onAuthorized(connection);
+        GrpcConnection.onAuthorized(connection, "shop");
         call.inboundUncompressedSize(MIB);
         assertThat(budget.usedBytes()).isEqualTo(3L * (PartialMessageBudget.PUBLIC_BYTES + 1 + MIB));
         assertThatThrownBy(() -> call.inboundUncompressedSize(100 * MIB))

@@ -5,6 +5,8 @@ package io.roster.server.protocol.nacos.grpc;
 import io.grpc.Attributes;
 import io.grpc.ServerTransportFilter;
 import io.roster.server.client.CloseReason;
+import io.roster.server.core.model.Budget;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.transport.grpc.GrpcConnection;
@@ -32,6 +34,9 @@ final class NacosConnection {
 
     /** That of the last session, which it outlasts. */
     private @Nullable ClientMove move;
+
+    /** The memory of the session's stream, until an account is charged for it. */
+    private volatile Budget.@Nullable Reservation anonymousStream;
 
     private boolean hasEnded;
 
@@ -140,16 +145,32 @@ final class NacosConnection {
     /**
      * Sets the session.
      *
+     * @param stream the memory of its stream
      * @return false if the connection has ended or has a session
      */
-    synchronized boolean open(NacosSession newSession) {
+    synchronized boolean open(NacosSession newSession, Budget.Reservation stream) {
         if (hasEnded || session != null) {
             return false;
         }
         session = newSession;
+        anonymousStream = stream;
         move = newSession.move();
         endCheck();
         return true;
+    }
+
+    /**
+     * Charges the account of a request for the connection and its stream, unless another one was first.
+     *
+     * @throws RegistryException RESOURCE_EXHAUSTED if the account has no room for the connection
+     */
+    void admit(String account) {
+        transport.charge().admit(account);
+        Budget.Reservation stream = anonymousStream;
+        if (stream != null) {
+            anonymousStream = null;
+            stream.moveTo(account);
+        }
     }
 
     private synchronized void endCheck() {

@@ -145,12 +145,16 @@ final class RequestDispatcher {
         Caller caller = caller(session, call, payload);
         session.touch();
         response.onAuthenticated(caller);
-        usages.identify(session.client(), caller.authenticatedName());
+        String account = caller.authenticatedName();
+        if (!account.isEmpty()) {
+            NacosConnection.of(call).admit(account);
+        }
+        usages.identify(session.client(), account);
         int maxBytes = handler.isPublic() ? PartialMessageBudget.PUBLIC_BYTES : maxMessageBytes;
         if (!handler.isPublic()) {
             access.authorizeAny(caller, Role.READ, payload.type());
-            GrpcConnection.onAuthorized(call);
-            usages.countRequest(caller.authenticatedName());
+            GrpcConnection.onAuthorized(call, account);
+            usages.countRequest(account);
         }
         if (payload.isTooLong() || payload.body().length > maxBytes) {
             response.refuseTooLong("max-message-bytes: limit of " + maxBytes + " reached (send smaller batches)");

@@ -115,7 +115,7 @@ final class SetupStream extends StreamCall<InboundPayload> {
         }
         NacosSession opened = new NacosSession(parts, shared, connection, client, start, fanout(), out());
         session = opened;
-        if (!connection.open(opened)) {
+        if (!connection.open(opened, memory())) {
             opened.end(CloseReason.LOST, "its connection ended");
         } else if (shared.serverChecks().rejectsClients()) {
             // The stop has begun since its check.
