@@ -20,7 +20,7 @@ record PortConfigs(PortConfig main, PortConfig grpc, ResourceLimits resources, C
     static PortConfigs of(ServerBase base) {
         ServerConfig config = base.config();
         ResourceLimits limits = config.resourceLimits();
-        UnreadResponses unread = limits.unreadResponses();
+        UnreadResponses unread = limits.unreadResponses(config.limits().memory().share());
         PartialMessageBudget requests = config.partialMessages(unread);
         Budget heap = base.node().registry().budgets().heap();
         ConnectionMemory memory = new ConnectionMemory(heap, System::nanoTime);

@@ -138,8 +138,8 @@ public record ResourceLimits(
     }
 
     /** A new limit for the responses that clients have not read; all ports share it. */
-    public UnreadResponses unreadResponses() {
-        return new UnreadResponses(unreadBytes, System::nanoTime);
+    public UnreadResponses unreadResponses(double share) {
+        return new UnreadResponses(unreadBytes, share, System::nanoTime);
     }
 
     /** New limits for the gRPC port; no connection is counted yet. */

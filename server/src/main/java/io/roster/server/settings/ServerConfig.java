@@ -435,7 +435,10 @@ public final class ServerConfig {
     /** A new limit for the requests that are not answered; all ports share it. */
     public PartialMessageBudget partialMessages(UnreadResponses unread) {
         return new PartialMessageBudget(
-                resourceLimits().partialMessageBytes(), unread, values.number(Setting.MAX_PARTIAL_MESSAGE_BYTES) > 0);
+                resourceLimits().partialMessageBytes(),
+                limits.memory().share(),
+                unread,
+                values.number(Setting.MAX_PARTIAL_MESSAGE_BYTES) > 0);
     }
 
     /** The limits of the ports on this machine. */

@@ -3,24 +3,25 @@
 package io.roster.server.transport;
 
 import com.google.common.math.LongMath;
+import io.roster.server.client.ClientNetwork;
+import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory for requests on all ports: for what has arrived of them, and for their decoded form until they are
- * answered. Small requests are always accepted, so that other clients can still register and send heartbeats when the
- * budget is used up. Long ones leave room for short ones, so that few callers cannot keep all others out.
+ * answered. Each account gets a share of what the others leave. Long requests leave room for short ones. Small ones are
+ * left to {@link ConnectionMemory}, so that clients can still register and send heartbeats when the budget is used up.
  *
  * <p>Long requests share their memory with {@link UnreadResponses}: the share of its limit that one side uses is missing
  * from the limit of the other. Neither starves: responses keep the quarter that long requests leave, and one long request
  * is always accepted.
  *
- * <p>Requests whose caller is not known yet may use only a part of it. Otherwise anybody could keep all others out. Thread:
- * any.
+ * <p>Requests whose caller is not known yet are charged to their address, and all of them may use only a part of the budget.
+ * Thread: any.
  */
 public final class PartialMessageBudget {
 
-    /** Messages up to this size are always accepted; each call needs about as much memory anyway. */
+    /** Messages up to this size are not counted; each call needs about as much memory anyway. */
     public static final int SMALL_BYTES = 4_096;
 
     /** The longest request of a caller without credentials. */
@@ -41,6 +42,9 @@ public final class PartialMessageBudget {
     /** Long requests leave this part of the budget to short ones. */
     private static final int SHORT_PART = 4;
 
+    /** A caller that uses no more than this part of the budget can also send long requests when others have stalled. */
+    private static final int MODEST_PART = 16;
+
     /** No decoder passes more on. A longer request consists of escapes, or is rejected. */
     private static final int MAX_DECODED_BYTES = 11 << 20;
 
@@ -50,10 +54,10 @@ public final class PartialMessageBudget {
     private static final String SETTING = "max-partial-message-bytes";
     private static final long RETRY_AFTER_MS = 1_000;
 
-    private final AtomicLong used = new AtomicLong();
+    private final Budget budget;
 
-    /** The bytes that have arrived from unknown callers. */
-    private final AtomicLong unknown = new AtomicLong();
+    /** The bytes that have arrived from unknown callers, by address. */
+    private final Budget unknown = new Budget("", UNKNOWN_BYTES + SHORT_UNKNOWN_BYTES, Budget.MOST, "");
 
     private final long maxBytes;
     private final long maxLongBytes;
@@ -61,24 +65,30 @@ public final class PartialMessageBudget {
     /** A long request that needs more than {@link #maxLongBytes}, up to this, takes them all. */
     private final long maxOfOneBytes;
 
+    /** The most that one request reserves: what a lone caller can get. */
+    private final long maxReservedBytes;
+
     private final UnreadResponses responses;
 
-    /** The part of {@link #used} that belongs to long requests. Guarded by this. */
+    /** The part of the used bytes that belongs to long requests. Guarded by this. */
     private long longBytes;
 
-    /** Creates an unused budget. */
+    /** Creates an unused budget without shares. */
     public PartialMessageBudget(long maxBytes, UnreadResponses responses) {
-        this(maxBytes, responses, false);
+        this(maxBytes, 1, responses, false);
     }
 
     /**
+     * @param share see {@link Budget}
      * @param isConfigured whether an operator has chosen the size. Up to release 0.4, a request counted twice and not
      *     three times; what fitted then must still fit.
      */
-    public PartialMessageBudget(long maxBytes, UnreadResponses responses, boolean isConfigured) {
+    public PartialMessageBudget(long maxBytes, double share, UnreadResponses responses, boolean isConfigured) {
+        this.budget = new Budget(SETTING, maxBytes, share, "try again later");
         this.maxBytes = maxBytes;
         this.maxLongBytes = maxBytes - maxBytes / SHORT_PART;
         this.maxOfOneBytes = isConfigured ? LongMath.saturatedAdd(maxLongBytes, maxLongBytes / 2) : maxLongBytes;
+        this.maxReservedBytes = Math.min(Math.max(SHORT_BYTES, maxLongBytes), (long) (share * maxBytes));
         this.responses = responses;
     }
 
@@ -111,33 +121,41 @@ public final class PartialMessageBudget {
         }
     }
 
-    /** Begins to count one request. */
+    /** Begins to count one request, for anonymous clients until another caller is named. */
     public Reservation newReservation() {
         return new Reservation();
     }
 
     /** The reserved bytes. */
     public long usedBytes() {
-        return used.get();
+        return budget.used();
     }
 
-    private boolean growShort(long from, long to) {
-        if (used.addAndGet(to - from) > maxBytes && to > SMALL_BYTES) {
-            used.addAndGet(from - to);
+    /** The use by account, and by address for unknown callers. */
+    public Budget budget() {
+        return budget;
+    }
+
+    private synchronized boolean grow(String caller, long from, long to) {
+        if (!budget.fits(caller, to - from) || (to > SHORT_BYTES && !hasRoomForLong(caller, from, to))) {
             return false;
+        }
+        budget.count(caller, to - from);
+        if (to > SHORT_BYTES) {
+            addLong(to - ofLong(from));
         }
         return true;
     }
 
-    private synchronized boolean growLong(long from, long to) {
-        long others = longBytes - (from > SHORT_BYTES ? from : 0);
-        double ofResponses = others == 0 ? 0 : responses.usedShare() * maxBytes;
-        if (used.addAndGet(to - from) + ofResponses > maxLongBytes) {
-            used.addAndGet(from - to);
-            return false;
-        }
-        addLong(others + to - longBytes);
-        return true;
+    private boolean hasRoomForLong(String caller, long from, long to) {
+        double ofResponses = longBytes == ofLong(from) ? 0 : responses.usedShare() * maxBytes;
+        return budget.used() + to - from + ofResponses <= maxLongBytes
+                || budget.used(caller) + to - from <= maxBytes / MODEST_PART;
+    }
+
+    /** What a reservation adds to {@link #longBytes}. */
+    private static long ofLong(long reserved) {
+        return reserved > SHORT_BYTES ? reserved : 0;
     }
 
     private synchronized void addLong(long bytes) {
@@ -152,11 +170,34 @@ public final class PartialMessageBudget {
         private long reserved;
 
         private long arrived;
+        private String caller = UnreadResponses.caller("");
+        private boolean isKnown = true;
 
         /** What this request counts in {@link #unknown}. */
         private long ofUnknown;
 
         private Reservation() {}
+
+        /** Charges an authenticated account from now on; with an empty name, the anonymous clients that are allowed. */
+        public synchronized void chargeAccount(String account) {
+            moveTo(UnreadResponses.caller(account));
+            isKnown = true;
+        }
+
+        /** Charges the address of a caller that is not known yet. */
+        public synchronized void chargeAddress(String host) {
+            // No account has a space in its name.
+            moveTo("address " + ClientNetwork.of(host));
+            isKnown = false;
+        }
+
+        private void moveTo(String next) {
+            if (!next.equals(caller)) {
+                releaseUnknown();
+                budget.move(caller, next, reserved);
+                caller = next;
+            }
+        }
 
         /**
          * Counts further bytes of the request. A long one of a known caller counts with its decoded form from the start:
@@ -164,30 +205,30 @@ public final class PartialMessageBudget {
          *
          * @throws RegistryException RESOURCE_EXHAUSTED; with a time to try again unless the request can never fit
          */
-        public void onArrival(long bytes, boolean isKnown) {
-            long length = count(bytes, isKnown);
-            growTo(isKnown && length > PUBLIC_BYTES ? memoryFor(length) : length);
+        public void onArrival(long bytes) {
+            growTo(count(bytes));
         }
 
-        private synchronized long count(long bytes, boolean isKnown) {
-            if (!isKnown) {
-                addUnknown(bytes);
+        /** Returns the memory that the request needs now. */
+        private synchronized long count(long bytes) {
+            long length = arrived + bytes;
+            if (!isKnown && length > SMALL_BYTES) {
+                growUnknownTo(length);
             }
-            arrived += bytes;
-            return arrived;
+            arrived = length;
+            return isKnown && length > PUBLIC_BYTES ? memoryFor(length) : length;
         }
 
-        private void addUnknown(long bytes) {
-            long total = ofUnknown + bytes;
-            int max = total <= SHORT_BYTES ? UNKNOWN_BYTES + SHORT_UNKNOWN_BYTES : UNKNOWN_BYTES;
-            if (unknown.addAndGet(bytes) > max && total > SMALL_BYTES) {
-                unknown.addAndGet(-bytes);
+        private void growUnknownTo(long length) {
+            long more = length - ofUnknown;
+            if (!unknown.fits(caller, more) || (length > SHORT_BYTES && unknown.used() + more > UNKNOWN_BYTES)) {
                 throw RegistryException.exhausted(
                                 "too many large requests without known credentials; send them in a header, or try"
                                         + " again later")
                         .retryAfter(RETRY_AFTER_MS);
             }
-            ofUnknown = total;
+            unknown.count(caller, more);
+            ofUnknown = length;
         }
 
         /**
@@ -216,7 +257,7 @@ public final class PartialMessageBudget {
         }
 
         private void growTo(long bytes) {
-            if (!tryGrowTo(bytes)) {
+            if (bytes > SMALL_BYTES && !tryGrowTo(bytes)) {
                 if (bytes > SHORT_BYTES) {
                     responses.closeSlowConsumersIfFull();
                 }
@@ -227,36 +268,31 @@ public final class PartialMessageBudget {
 
         private synchronized boolean tryGrowTo(long needed) {
             checkMemory(needed);
-            long bytes = Math.min(needed, Math.max(SHORT_BYTES, maxLongBytes));
+            long bytes = Math.min(needed, maxReservedBytes);
             if (bytes <= reserved) {
                 return true;
             }
-            boolean hasGrown = bytes <= SHORT_BYTES ? growShort(reserved, bytes) : growLong(reserved, bytes);
+            boolean hasGrown = grow(caller, reserved, bytes);
             if (hasGrown) {
                 reserved = bytes;
             }
             return hasGrown;
         }
 
-        /** The caller is known now: its bytes no longer count as those of unknown callers. */
-        public synchronized void becomeKnown() {
-            if (ofUnknown > 0) {
-                unknown.addAndGet(-ofUnknown);
-                ofUnknown = 0;
-            }
+        private void releaseUnknown() {
+            unknown.count(caller, -ofUnknown);
+            ofUnknown = 0;
         }
 
         /** Releases all memory. The reservation can be used again. */
         public void release() {
             long bytes;
             synchronized (this) {
-                becomeKnown();
+                releaseUnknown();
+                budget.count(caller, -reserved);
                 bytes = reserved;
                 reserved = 0;
                 arrived = 0;
-            }
-            if (bytes > 0) {
-                used.addAndGet(-bytes);
             }
             if (bytes > SHORT_BYTES) {
                 addLong(-bytes);

@@ -224,10 +224,18 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter implement
         charge.tryAdmit(caller);
         if (!isUsed) {
             isUsed = true;
-            account = caller;
+            setAccount(caller);
             if (channel != null) {
                 fresh.remove(channel);
             }
+        }
+    }
+
+    private synchronized void setAccount(String first) {
+        account = first;
+        UnreadResponses.Connection present = responses;
+        if (present != null) {
+            present.moveTo(first);
         }
     }
 
@@ -265,6 +273,7 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter implement
         UnreadResponses.Connection present = responses;
         if (present == null) {
             present = unread.connection(
+                    account,
                     channel == null ? "a local client" : String.valueOf(channel.remoteAddress()), this::close);
             responses = present;
         }

@@ -79,13 +79,13 @@ public final class GrpcOutboundStream implements OutboundStream {
 
     @Override
     public boolean hasRoomFor(Object message) {
-        if (UnaryCallLimiter.size(message) <= UnreadResponses.SMALL_BYTES
-                || connection.responses().hasRoom()) {
+        int size = UnaryCallLimiter.size(message);
+        if (size <= UnreadResponses.SMALL_BYTES || connection.responses().hasRoom(size)) {
             return true;
         }
         if (!isWaitingForRoom) {
             isWaitingForRoom = true;
-            connection.responses().whenRoom(onRoom);
+            connection.responses().whenRoom(size, onRoom);
         }
         return false;
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.transport.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
@@ -55,6 +56,7 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
         /** Null until the call has started. */
         private @Nullable GrpcConnection connection;
 
+        private Attributes attributes = Attributes.EMPTY;
         private boolean isUnary;
         private boolean isClosed;
 
@@ -82,7 +84,8 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
 
         @Override
         public void serverCallStarted(ServerCallInfo<?, ?> call) {
-            connection = GrpcConnection.of(call.getAttributes());
+            attributes = call.getAttributes();
+            connection = GrpcConnection.of(attributes);
             isUnary = call.getMethodDescriptor().getType() == MethodType.UNARY;
         }
 
@@ -91,13 +94,25 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
             return connection != null && connection.isUsed();
         }
 
+        /** Names the caller before a message is counted. */
+        private void chargeCaller() {
+            if (connection != null && connection.isUsed()) {
+                memory.chargeAccount(connection.account());
+            } else {
+                memory.chargeAddress(PeerAddress.of(attributes).host());
+            }
+        }
+
         /** An exception from here ends the call; the client receives its status. */
         @Override
         public void inboundWireSize(long bytes) {
             boolean isKnown = isKnown();
             arrived += bytes;
+            if (arrived > PartialMessageBudget.SMALL_BYTES) {
+                chargeCaller();
+            }
             try {
-                memory.onArrival(bytes, isKnown);
+                memory.onArrival(bytes);
             } catch (RegistryException rejection) {
                 throw GrpcErrors.status(rejection);
             }
@@ -151,6 +166,9 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
 
         private void reserveDecoded(long elementBytes) {
             if (isUnary && !isClosed) {
+                if (decoded + elementBytes > PartialMessageBudget.SMALL_BYTES) {
+                    chargeCaller();
+                }
                 memory.onDecoding(decoded, elementBytes);
             } else {
                 budget.checkFits(decoded, elementBytes);

@@ -165,7 +165,7 @@ record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond, LongAdder runn
             }
             if (connection.countUnread(bytes) > UNCOUNTED_BYTES) {
                 UnreadResponses.Connection responses = connection.responses();
-                if (!responses.hasRoom()) {
+                if (!responses.hasRoom(bytes)) {
                     connection.countUnread(-bytes);
                     return false;
                 }

@@ -31,21 +31,29 @@ record AuthFilter(AccessControl access, BrowserPolicy browsers) {
         return access.isOn();
     }
 
-    /** Whether a request has a valid token or certificate, or the anonymous grants, as far as it was read. */
-    boolean isKnown(Exchange exchange, Router.Route route) {
+    /**
+     * The account of a request's token or certificate, as far as the request was read.
+     *
+     * @return empty if it has the anonymous grants; null if its caller is not known
+     */
+    @Nullable
+    String account(Exchange exchange, Router.Route route) {
         String token = token(exchange);
-        if (token == null) {
-            return ofCertificate(exchange) != null
-                    || (isOfClient(exchange, route)
-                            && access.anonymous().haveGrants()
-                            && route.api().userPassword(exchange) == null);
+        if (token != null) {
+            try {
+                return access.authenticator().authenticateToken(token).name();
+            } catch (RegistryException invalid) {
+                return null;
+            }
         }
-        try {
-            Principal unused = access.authenticator().authenticateToken(token);
-            return true;
-        } catch (RegistryException invalid) {
-            return false;
+        Principal certified = ofCertificate(exchange);
+        if (certified != null) {
+            return certified.name();
         }
+        boolean isGranted = isOfClient(exchange, route)
+                && access.anonymous().haveGrants()
+                && route.api().userPassword(exchange) == null;
+        return isGranted ? "" : null;
     }
 
     /** The error for a request that is too long for a caller without valid credentials. */

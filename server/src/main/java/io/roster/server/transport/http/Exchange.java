@@ -16,6 +16,7 @@ import io.roster.server.security.authentication.OpenCalls;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Principal;
 import io.roster.server.transport.PartialMessageBudget;
+import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.netty.Connections;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -503,7 +504,7 @@ public final class Exchange {
             send(200, type, first);
             return;
         }
-        StreamedResponse rest = new StreamedResponse(this, connection, handler.unreadResponses(), parts);
+        StreamedResponse rest = new StreamedResponse(this, connection, parts);
         if (!rest.hasRoom()) {
             response.removeEncoding();
             throw handler.unreadResponses().refusal();
@@ -530,10 +531,16 @@ public final class Exchange {
         respond(status, type, encoder::writeTo);
     }
 
+    /** Starts to count a response for the caller's account. */
+    UnreadResponses.Connection newUnreadCounter() {
+        return handler.unreadResponses()
+                .connection(caller().authenticatedName(), from(), () -> Connections.closeNow(connection.channel()));
+    }
+
     private void respond(int status, String type, ResponseWriter.Body content) {
         noteSuccess(status);
         release();
-        HttpError refusal = response.send(status, type, content, handler.unreadResponses(), this::from);
+        HttpError refusal = response.send(status, type, content, handler.unreadResponses(), this::newUnreadCounter);
         if (refusal == null) {
             forget();
         } else {

@@ -62,7 +62,7 @@ final class RequestBody {
             return;
         }
         if (sender == null) {
-            sender = handler.sender(exchange);
+            sender = handler.sender(exchange, memory);
         }
         if (bytes > sender.maxBytes()) {
             throw handler.refusal(exchange);
@@ -106,7 +106,7 @@ final class RequestBody {
         long left = (announced < 0 ? maxBytes : announced) - length;
         long step = Math.min(left, Math.max(PartialMessageBudget.SMALL_BYTES, length));
         int size = (int) Math.min(PART_BYTES, Math.max(arrived, step));
-        reserve(() -> memory.onArrival(size, isKnown()));
+        reserve(() -> memory.onArrival(size));
         if (length > 0) {
             parts.add(buffer);
         }
@@ -144,7 +144,7 @@ final class RequestBody {
      * @throws HttpError if the memory is used up
      */
     void decode(long elementBytes) {
-        memory.becomeKnown();
+        memory.chargeAccount(exchange.caller().authenticatedName());
         sender = Sender.KNOWN;
         reserve(() -> memory.onDecoding(length, elementBytes));
     }

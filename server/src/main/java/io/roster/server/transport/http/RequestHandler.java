@@ -14,6 +14,7 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.RejectedClients;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.text.CommandLineText;
+import io.roster.server.transport.PartialMessageBudget;
 import io.roster.server.transport.PortConfig;
 import io.roster.server.transport.PortLimits;
 import io.roster.server.transport.TrustedProxies;
@@ -140,17 +141,24 @@ final class RequestHandler {
                 exchange, this, HttpUtil.getContentLength(head, -1L), limits.bodyBytes(), portLimits.partialMessages());
     }
 
-    /** Finds out who sends a request whose body has not arrived: from its line, its headers and its certificate. */
-    Sender sender(Exchange exchange) {
+    /**
+     * Finds out who sends a request whose body has not arrived: from its line, its headers and its certificate.
+     *
+     * @param memory is charged to that caller from now on
+     */
+    Sender sender(Exchange exchange, PartialMessageBudget.Reservation memory) {
         if (!filter.isOn()) {
             return Sender.KNOWN;
         }
         Router.Route route = router().find(exchange.method(), exchange.path());
         exchange.api(route.api());
         exchange.decodeCredentials();
-        if (filter.isKnown(exchange, route)) {
+        String account = filter.account(exchange, route);
+        if (account != null) {
+            memory.chargeAccount(account);
             return Sender.KNOWN;
         }
+        memory.chargeAddress(exchange.host());
         boolean mayFollow = exchange.isForm() && !route.api().credentials().isEmpty();
         return route.permission() != Permission.NONE
                         && (mayFollow || route.api().userPassword(exchange) != null)

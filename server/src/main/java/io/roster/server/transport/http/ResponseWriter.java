@@ -95,14 +95,12 @@ final class ResponseWriter {
      * Sends a response.
      *
      * @param unread limits the responses that clients have not read
-     * @param client returns the address of the client, for the log
+     * @param newCounter starts to count a long response
      * @return the refusal if there is no memory for a long response, which then was not sent; else null
      */
     @Nullable
-    HttpError send(int status, String type, Body body, UnreadResponses unread, Supplier<String> client) {
-        ResponseBuffer buffer = new ResponseBuffer(
-                connection.channel().alloc(),
-                () -> unread.connection(client.get(), () -> Connections.closeNow(connection.channel())));
+    HttpError send(int status, String type, Body body, UnreadResponses unread, Supplier<UnreadResponses.Connection> newCounter) {
+        ResponseBuffer buffer = new ResponseBuffer(connection.channel().alloc(), newCounter);
         boolean isSent = false;
         try {
             body.writeTo(buffer);

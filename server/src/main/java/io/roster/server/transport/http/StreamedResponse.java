@@ -7,7 +7,6 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.roster.server.transport.UnreadResponses;
-import io.roster.server.transport.netty.Connections;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -26,10 +25,10 @@ final class StreamedResponse {
     private final UnreadResponses.Connection counter;
     private final Iterator<byte[]> parts;
 
-    StreamedResponse(Exchange exchange, HttpConnection connection, UnreadResponses unread, Iterator<byte[]> parts) {
+    StreamedResponse(Exchange exchange, HttpConnection connection, Iterator<byte[]> parts) {
         this.exchange = exchange;
         this.connection = connection;
-        this.counter = unread.connection(exchange.from(), () -> Connections.closeNow(connection.channel()));
+        this.counter = exchange.newUnreadCounter();
         this.parts = parts;
     }
 
@@ -45,7 +44,7 @@ final class StreamedResponse {
     }
 
     boolean hasRoom() {
-        return counter.hasRoom();
+        return counter.hasRoom(CHUNK_BYTES);
     }
 
     /** Sends a chunk, and then the rest. */
@@ -63,10 +62,10 @@ final class StreamedResponse {
         try {
             if (!connection.channel().isActive() || !parts.hasNext()) {
                 connection.send(LastHttpContent.EMPTY_LAST_CONTENT, () -> {});
-            } else if (counter.hasRoom()) {
+            } else if (hasRoom()) {
                 send(nextChunk(parts));
             } else {
-                counter.whenRoom(() -> exchange.continueLater(this::sendNext));
+                counter.whenRoom(CHUNK_BYTES, () -> exchange.continueLater(this::sendNext));
             }
         } finally {
             counter.passRoomOn();
