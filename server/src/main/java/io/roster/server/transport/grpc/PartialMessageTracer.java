@@ -5,7 +5,6 @@ package io.roster.server.transport.grpc;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.roster.server.outcome.RegistryException;
@@ -14,8 +13,9 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the bytes of requests on all calls of a port: those of a unary call until it has ended, those of a stream until a
- * message is complete, because streams handle their messages at once. Ends a call that exceeds the budget.
+ * Counts the bytes of requests on all calls of a port. The only request of a call counts until the call has ended,
+ * because gRPC keeps it until the client half-closes. Those of a stream count until a message is complete, because
+ * streams handle their messages at once. Ends a call that exceeds the budget.
  */
 final class PartialMessageTracer extends ServerStreamTracer.Factory {
 
@@ -57,7 +57,7 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
         private @Nullable GrpcConnection connection;
 
         private Attributes attributes = Attributes.EMPTY;
-        private boolean isUnary;
+        private boolean hasOneRequest;
         private boolean isClosed;
 
         /** How much of the present message has arrived. */
@@ -86,7 +86,7 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
         public void serverCallStarted(ServerCallInfo<?, ?> call) {
             attributes = call.getAttributes();
             connection = GrpcConnection.of(attributes);
-            isUnary = call.getMethodDescriptor().getType() == MethodType.UNARY;
+            hasOneRequest = call.getMethodDescriptor().getType().clientSendsOneMessage();
         }
 
         /** Nacos clients send their credentials within each message, so the first one on a connection is of an unknown caller. */
@@ -138,7 +138,7 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
             endTimeLimit();
             isCompressed = bytes < 0;
             decoded = 0;
-            if (!isUnary) {
+            if (!hasOneRequest) {
                 release();
             }
         }
@@ -165,7 +165,7 @@ final class PartialMessageTracer extends ServerStreamTracer.Factory {
         }
 
         private void reserveDecoded(long elementBytes) {
-            if (isUnary && !isClosed) {
+            if (hasOneRequest && !isClosed) {
                 if (decoded + elementBytes > PartialMessageBudget.SMALL_BYTES) {
                     chargeCaller();
                 }

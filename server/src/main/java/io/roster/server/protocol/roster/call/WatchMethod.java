@@ -8,8 +8,8 @@ import io.roster.server.transport.grpc.OutboundMarshaller;
 
 /**
  * The server's view of a method with one request and a stream of responses. gRPC keeps such a request until the client
- * half-closes, and no budget counts it meanwhile. In a bidirectional stream, which is the same on the wire, gRPC delivers
- * it at once. Thread: any.
+ * half-closes, and it counts as a waiting request until the call ends. In a bidirectional stream, which is the same on
+ * the wire, gRPC delivers it at once. Thread: any.
  */
 public final class WatchMethod {
 
