@@ -96,7 +96,7 @@ final class Features {
                 group.members(),
                 base.workers(),
                 commands,
-                data.commands().writerQuota(),
+                data.commands()::writeFor,
                 data.commands().drains(),
                 data.namespaces(),
                 group.confirming(data.configs()),

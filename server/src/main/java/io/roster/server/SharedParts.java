@@ -24,7 +24,7 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.command.CommandExecutor;
-import io.roster.server.core.command.WriterQuota;
+import io.roster.server.core.command.DurableExecutor;
 import io.roster.server.core.state.Registry;
 import io.roster.server.node.RegistryNode;
 import io.roster.server.push.Fanouts;
@@ -78,7 +78,7 @@ public final class SharedParts {
             Members members,
             Workers workers,
             CommandExecutor executor,
-            WriterQuota writerQuota,
+            DurableExecutor durableExecutor,
             DurableDrains drains,
             Namespaces storedNamespaces,
             ConfigStore store,
@@ -101,7 +101,7 @@ public final class SharedParts {
         Fanouts fanouts = node.fanouts();
         PrincipalUsages usages = node.clients().usages();
 
-        commands = new AuthorizedRegistry(registry, executor, writerQuota, access);
+        commands = new AuthorizedRegistry(registry, executor, durableExecutor, access);
         decoder = new NativeDecoder(registry.limits());
         deregistrations = new Deregistrations(registry, node.propagation(), members);
         var namespaceClients = new NamespaceClients(fanouts, configClients, members.others(), workers);

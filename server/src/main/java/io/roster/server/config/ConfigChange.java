@@ -15,7 +15,7 @@ public record ConfigChange(String author, String address, String message, long a
     /** All changes without an author share one quota. No user can have this name. */
     public static final String ANONYMOUS_ACCOUNT = "anonymous clients";
     /** Whose quota the change counts toward. */
-    String account() {
+    public String account() {
         return author.isEmpty() ? ANONYMOUS_ACCOUNT : author;
     }
 }

@@ -4,8 +4,9 @@ package io.roster.server.security;
 
 import io.roster.server.core.command.CommandExecutor;
 import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.DurableExecutor;
 import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.command.WriterQuota;
+import io.roster.server.core.command.Requester;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Ack;
@@ -32,17 +33,28 @@ public final class AuthorizedRegistry {
 
     private final Registry registry;
     private final CommandExecutor executor;
-    private final WriterQuota quota;
+    private final DurableExecutor durable;
     private final AccessControl access;
 
     /**
-     * @param executor executes the commands on the registry
+     * @param executor executes the ephemeral commands on the registry
      */
-    public AuthorizedRegistry(Registry registry, CommandExecutor executor, WriterQuota quota, AccessControl access) {
+    public AuthorizedRegistry(
+            Registry registry, CommandExecutor executor, DurableExecutor durable, AccessControl access) {
         this.registry = registry;
         this.executor = executor;
-        this.quota = quota;
+        this.durable = durable;
         this.access = access;
+    }
+
+    /** The requester for a caller that operates what it changes. */
+    public static Requester operator(AccessControl access, Caller caller) {
+        if (!access.isOn()) {
+            return Requester.SERVER;
+        }
+        boolean operatesAll = access.authenticator().current(caller).mayEverywhere(Role.OPERATE);
+        return new Requester(
+                operatesAll ? Requester.Kind.SERVER_OPERATOR : Requester.Kind.NAMESPACE_OPERATOR, caller.budgetName());
     }
 
     /** The registry, for reading. */
@@ -96,26 +108,23 @@ public final class AuthorizedRegistry {
     }
 
     private <T extends @Nullable Object> void execute(
-            Caller caller, Role needed, RegistryCommand<T> command, long requestKey, Ack<T> done) {
-        Ack<T> ack = done;
+            Caller caller, Role needed, RegistryCommand<T> command, long requestKey, Ack<T> ack) {
         if (access.isOn()) {
             try {
                 access.authorize(caller, needed, command.service(), nameOf(command));
-                ack = withinQuota(caller, command, done);
             } catch (RegistryException refusal) {
                 ack.done(Outcome.refused(refusal));
                 return;
             }
         }
         if (CommandPermissions.of(command.getClass()) != Role.OPERATE) {
-            executor.execute(
-                    command, requestKey, command instanceof DurableCommand ? recorded(caller, command, ack) : ack);
+            submit(caller, command, requestKey, command instanceof DurableCommand ? recorded(caller, command, ack) : ack);
             return;
         }
         Ack<T> audited = audited(caller, command, ack);
         var unused = registry.instanceNames()
                 .resolve(command)
-                .thenAccept(resolved -> executeEach(resolved.iterator(), null, audited))
+                .thenAccept(resolved -> executeEach(caller, resolved.iterator(), null, audited))
                 .exceptionally(failure -> {
                     if (failure.getCause() instanceof RegistryException refusal) {
                         audited.done(Outcome.refused(refusal));
@@ -127,17 +136,16 @@ public final class AuthorizedRegistry {
                 });
     }
 
-    /** Reserves room for a writer's durable command until it is acknowledged. */
-    private <T extends @Nullable Object> Ack<T> withinQuota(Caller caller, RegistryCommand<T> command, Ack<T> ack) {
-        if (!(command instanceof DurableCommand<T> durable)
-                || access.permitted(caller, Role.OPERATE).test(command.service())) {
-            return ack;
+    private <T extends @Nullable Object> void submit(
+            Caller caller, RegistryCommand<T> command, long requestKey, Ack<T> ack) {
+        if (command instanceof DurableCommand<T> change) {
+            boolean isOperator = access.permitted(caller, Role.OPERATE).test(command.service());
+            Requester by =
+                    isOperator ? operator(access, caller) : new Requester(Requester.Kind.WRITER, caller.budgetName());
+            durable.execute(change, by, requestKey, ack);
+        } else {
+            executor.execute(command, requestKey, ack);
         }
-        Runnable release = quota.reserve(durable);
-        return outcome -> {
-            release.run();
-            ack.done(outcome);
-        };
     }
 
     /**
@@ -146,13 +154,13 @@ public final class AuthorizedRegistry {
      * @param best the outcome so far; null at the start
      */
     private <T extends @Nullable Object> void executeEach(
-            Iterator<RegistryCommand<T>> commands, @Nullable Outcome<T> best, Ack<T> ack) {
-        executor.execute(commands.next(), outcome -> {
+            Caller caller, Iterator<RegistryCommand<T>> commands, @Nullable Outcome<T> best, Ack<T> ack) {
+        submit(caller, commands.next(), 0, outcome -> {
             boolean isAbsent = outcome.isRefusedWith(RegistryException.Code.NOT_FOUND);
             boolean goesOn = isAbsent || outcome.isApplied();
             Outcome<T> result = goesOn && best != null && best.isApplied() ? best : outcome;
             if (commands.hasNext() && goesOn) {
-                executeEach(commands, result, ack);
+                executeEach(caller, commands, result, ack);
             } else {
                 ack.done(result);
             }

@@ -30,6 +30,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.raft.DurableDrains;
@@ -343,7 +344,7 @@ public final class DrainCalls {
         }
         CompletableFuture<?> held = execute(
                 caller, "Drain", selection, new DrainCommand(DrainCommand.Action.START, drain, Map.of(), revision));
-        return instances.isEmpty() ? held : held.thenCompose(done -> pin(drain, instances));
+        return instances.isEmpty() ? held : held.thenCompose(done -> pin(caller, drain, instances));
     }
 
     /** A request that repeats a held drain without {@code hold} still means that drain, so a new reason goes to it. */
@@ -357,8 +358,9 @@ public final class DrainCalls {
     }
 
     /** Keeps the present instances of a held drain drained if they get another zone or address. */
-    private CompletableFuture<?> pin(Drain held, Map<ServiceName, Set<InstanceKey>> instances) {
-        return drains.execute(new DrainCommand(DrainCommand.Action.START, held.withoutHold(), instances, null))
+    private CompletableFuture<?> pin(Caller caller, Drain held, Map<ServiceName, Set<InstanceKey>> instances) {
+        DrainCommand command = new DrainCommand(DrainCommand.Action.START, held.withoutHold(), instances, null);
+        return drains.execute(command, AuthorizedRegistry.operator(access, caller))
                 .exceptionally(failure -> {
                     throw RegistryException.unavailable(
                             "the drain is in effect, but an instance would escape it by changing its zone or address; repeat the drain. Cause: "
@@ -376,7 +378,7 @@ public final class DrainCalls {
     }
 
     private CompletableFuture<?> execute(Caller caller, String action, Selection selection, DrainCommand command) {
-        return drains.execute(command)
+        return drains.execute(command, AuthorizedRegistry.operator(access, caller))
                 .whenComplete((done, failure) ->
                         access.auditOperation(caller, action, selection.toString(), AuditLog.outcome(failure)));
     }

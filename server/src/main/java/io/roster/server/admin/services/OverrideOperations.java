@@ -173,7 +173,8 @@ public record OverrideOperations(Registry registry, AuthorizedRegistry commands,
             return DONE;
         }
         String target = AuditTargets.instance(service, command.key());
-        return drains.execute(DrainCommand.about(DrainCommand.Action.END, service, drained, null))
+        DrainCommand end = DrainCommand.about(DrainCommand.Action.END, service, drained, null);
+        return drains.execute(end, AuthorizedRegistry.operator(commands.access(), caller))
                 .whenComplete((done, failure) ->
                         commands.access().auditOperation(caller, "Undrain", target, AuditLog.outcome(failure)))
                 .thenRun(() -> {});

@@ -15,4 +15,9 @@ public record Caller(Principal principal, String from) {
         boolean isAuthenticated = !principal.equals(Principal.UNRESTRICTED) && !principal.isAnonymous();
         return isAuthenticated ? principal.name() : "";
     }
+
+    /** The name that budgets charge. Anonymous callers share one; it is empty if authentication is off. */
+    public String budgetName() {
+        return principal.equals(Principal.UNRESTRICTED) ? "" : Principal.displayName(principal.name());
+    }
 }

@@ -18,7 +18,7 @@ import io.roster.server.core.command.DurableCommand.ReplaceOverrides;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.EphemeralCommand;
 import io.roster.server.core.command.RegistryCommand;
-import io.roster.server.core.command.WriterQuota;
+import io.roster.server.core.command.Requester;
 import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
@@ -53,27 +53,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DurableCommands {
 
-    private static final String RAISE = "raise --principal-share";
-
     private final DurableStore store;
     private final Registry registry;
-    private final PrincipalQuota quota;
-    private final WriterQuota writerQuota;
+    private final DurableQuota quota;
 
-    /** @param quota how much all persistent instances may use together, and all durable data before writers are rejected */
+    /** Who asks for a command, and the key that makes its retries take effect once, or 0. */
+    private record Request(Requester by, long key) {}
+
+    /** @param quota caps what the writers of one namespace can store */
     public DurableCommands(DurableStore store, Registry registry, PrincipalQuota quota) {
         this.store = store;
         this.registry = registry;
-        this.quota = quota;
-        this.writerQuota = new DurableQuota(store, registry, quota);
-    }
-
-    public WriterQuota writerQuota() {
-        return writerQuota;
+        this.quota = new DurableQuota(store, registry, quota);
     }
 
     public DurableDrains drains() {
-        return new DurableDrains(store, registry);
+        return new DurableDrains(store, quota);
     }
 
     /** Applies a command of any kind; its outcome comes after every reader can see the effect. */
@@ -91,9 +86,15 @@ public final class DurableCommands {
             registry.apply(ephemeral, ack);
             return;
         }
-        DurableCommand<T> durable = (DurableCommand<T>) command;
+        writeFor((DurableCommand<T>) command, Requester.SERVER, requestKey, ack);
+    }
+
+    /** The same for a durable command, within the limits of its requester. */
+    public <T extends @Nullable Object> void writeFor(
+            DurableCommand<T> durable, Requester by, long requestKey, Ack<T> ack) {
+        Request request = new Request(by, requestKey);
         Futures.acknowledge(
-                CompletableFuture.completedFuture(durable).thenCompose(same -> checkAndSubmit(same, requestKey)),
+                CompletableFuture.completedFuture(durable).thenCompose(same -> checkAndSubmit(same, request)),
                 outcome -> {
                     registry.count(durable, outcome.isApplied());
                     ack.done(outcome);
@@ -102,39 +103,34 @@ public final class DurableCommands {
 
     @SuppressWarnings("unchecked") // T is the type that each command returns.
     private <T extends @Nullable Object> CompletableFuture<Outcome<T>> checkAndSubmit(
-            DurableCommand<T> command, long requestKey) {
+            DurableCommand<T> command, Request request) {
         CompletableFuture<?> result;
         if (command instanceof SetOverride set) {
             result = convert(set.service(), List.of(set.key()))
-                    .thenCompose(done -> overrideKeepingDrains(withoutMarks(set), requestKey));
+                    .thenCompose(done -> overrideKeepingDrains(withoutMarks(set), request));
         } else if (command instanceof DurableCommand.SwapOverride swap) {
             result = convert(swap.service(), List.of(swap.key()))
-                    .thenCompose(done -> change(swap, List.of(swap.key()), requestKey));
+                    .thenCompose(done -> change(swap, List.of(swap.key()), request));
         } else if (command instanceof RemoveOverride remove) {
             result = convert(remove.service(), List.of(remove.key()))
-                    .thenCompose(done -> store.submit(withRevision(remove), requestKey));
+                    .thenCompose(done -> submit(withRevision(remove), request));
         } else if (command instanceof ConfigureService configure) {
-            registry.checkRoom(command.service(), 0, MemoryLimits.of(configure.declared()));
-            result = store.submit(configure, requestKey);
+            result = configure(configure, configure.declared(), request);
+        } else if (command instanceof ConfigureCluster configure) {
+            result = configure(configure, configure.settings().metadata(), request);
         } else if (command instanceof EditMetadata edit) {
-            result = edit(edit, requestKey);
+            result = edit(edit, request);
         } else if (command instanceof ReplaceOverrides replace
                 && !replace.overrides().isEmpty()) {
-            result = change(replace, List.copyOf(replace.overrides().keySet()), requestKey);
+            result = change(replace, List.copyOf(replace.overrides().keySet()), request);
         } else if (command instanceof RegisterPersistentInstances register) {
-            List<Instance> meant = register.instances().stream()
-                    .map(each -> store.services().meant(register.service(), each))
-                    .toList();
-            var checked = new RegisterPersistentInstances(register.service(), meant, register.match());
-            checkRoom(checked);
-            result = store.submit(checked, requestKey);
+            result = register(register, request);
         } else if (command instanceof RemoveService remove) {
-            result = remove(remove, requestKey);
+            result = remove(remove, request);
         } else if (command instanceof DeclareService declare) {
-            result = declare(declare, requestKey);
+            result = declare(declare, request);
         } else {
-            checkRoom(command);
-            result = store.submit(command, requestKey);
+            result = submit(command, request);
         }
         return (CompletableFuture<Outcome<T>>) result;
     }
@@ -158,37 +154,21 @@ public final class DurableCommands {
                 command.service(), command.key(), MetadataView.withoutMarks(command.patch()), command.condition());
     }
 
-    private void checkRoom(DurableCommand<?> command) {
-        if (command instanceof ConfigureCluster configure) {
-            registry.checkRoom(
-                    command.service(), 0, MemoryLimits.of(configure.settings().metadata()));
-        }
-    }
-
-    private void checkRoom(RegisterPersistentInstances command) {
+    private CompletableFuture<?> register(RegisterPersistentInstances command, Request request) {
         if (!store.isOnDisk()) {
             throw RegistryException.precondition(ErrorText.NO_DURABLE_INSTANCES.of());
         }
-        int added = 0;
-        long bytes = 0;
-        for (Instance instance : command.instances()) {
-            Instance present = store.services().instance(command.service(), instance.key());
-            added += present == null ? 1 : 0;
-            bytes += MemoryLimits.of(instance) - (present == null ? 0 : MemoryLimits.of(present));
-        }
-        // A change that needs no more room is allowed, even if a limit was lowered.
-        if (added > 0 && store.services().instanceCount() + added > quota.registrations()) {
-            throw RegistryException.exhausted("persistent instances", quota.registrations(), RAISE);
-        }
-        if (bytes > 0 && store.services().instanceBytes() + bytes > quota.registrationBytes()) {
-            throw RegistryException.exhausted("bytes of persistent instances", quota.registrationBytes(), RAISE);
-        }
-        registry.checkRoom(command.service(), added, Math.max(0, bytes));
+        List<Instance> meant = command.instances().stream()
+                .map(each -> store.services().meant(command.service(), each))
+                .toList();
+        return change(
+                new RegisterPersistentInstances(command.service(), meant, command.match()),
+                meant.stream().map(Instance::key).toList(),
+                request);
     }
 
     /** Declares a service. Its existence is checked here, because the Raft log does not know ephemeral instances. */
-    private CompletableFuture<Outcome<ServiceSettings>> declare(DeclareService command, long requestKey) {
-        registry.checkRoom(command.service(), 0, MemoryLimits.of(command.metadata()));
+    private CompletableFuture<Outcome<ServiceSettings>> declare(DeclareService command, Request request) {
         boolean exists = registry.exists(command.service());
         if (exists && command.condition() == DeclareService.Condition.NEW) {
             throw RegistryException.precondition(ErrorText.EXISTS_ALREADY.of(CommonText.SERVICE.of(command.service())));
@@ -197,7 +177,7 @@ public final class DurableCommands {
         Map<TrafficPolicy.Rule, String> rules = MetadataView.rulesIn(
                 store.services().about(command.service(), List.of()).settings.declared());
         rules.putAll(command.rules());
-        return store.submit(
+        return configure(
                 new DeclareService(
                         command.service(),
                         command.metadata(),
@@ -206,10 +186,11 @@ public final class DurableCommands {
                         command.protectionThreshold(),
                         exists ? DeclareService.Condition.ALWAYS : command.condition(),
                         command.expectedRevision()),
-                requestKey);
+                command.metadata(),
+                request);
     }
 
-    private CompletableFuture<?> remove(RemoveService command, long requestKey) {
+    private CompletableFuture<?> remove(RemoveService command, Request request) {
         ServiceName service = command.service();
         if (registry.hasKind(service, true)
                 || registry.hasKind(service, false)
@@ -218,7 +199,7 @@ public final class DurableCommands {
             return forget(service);
         }
         // It has not ended by itself, so a second removal is an error.
-        return store.submit(command, requestKey)
+        return submit(command, request)
                 .thenCompose(removed -> forget(service).handle((done, failure) -> removed));
     }
 
@@ -240,25 +221,26 @@ public final class DurableCommands {
     }
 
     /** Values that would end a drain follow in a swap, which ends none. The first entry decides when they expire. */
-    private CompletableFuture<Outcome<InstanceOverride>> overrideKeepingDrains(SetOverride command, long requestKey) {
+    private CompletableFuture<Outcome<InstanceOverride>> overrideKeepingDrains(SetOverride command, Request request) {
         ServiceName service = command.service();
         InstanceKey key = command.key();
         InstanceOverride patch = command.patch();
         if (drains().entry(service, key).drains().stream().noneMatch(drain -> MetadataView.ends(patch, drain))) {
-            return override(command, requestKey);
+            return override(command, request);
         }
-        return override(new SetOverride(service, key, InstanceOverride.NONE, command.condition()), requestKey)
+        return override(new SetOverride(service, key, InstanceOverride.NONE, command.condition()), request)
                 .thenCompose(created -> {
                     AttributedOverride present = drains().override(service, key);
                     AttributedOverride next = new AttributedOverride(
                             present.values().patchedWith(patch),
                             present.origins().without(patch::replaces));
-                    return change(new DurableCommand.SwapOverride(service, key, present, next), List.of(key), 0)
+                    var swap = new DurableCommand.SwapOverride(service, key, present, next);
+                    return change(swap, List.of(key), new Request(request.by(), 0))
                             .thenApply(swapped -> Outcome.applied(swapped.revision(), next.values()));
                 });
     }
 
-    private CompletableFuture<Outcome<InstanceOverride>> override(SetOverride command, long requestKey) {
+    private CompletableFuture<Outcome<InstanceOverride>> override(SetOverride command, Request request) {
         ServiceName service = command.service();
         InstanceKey key = command.key();
         if (store.services().instance(service, key) != null) {
@@ -266,21 +248,21 @@ public final class DurableCommands {
             return change(
                     new SetOverride(service, key, command.patch(), SetOverride.Condition.INSTANCE_REGISTERED),
                     List.of(key),
-                    requestKey);
+                    request);
         }
         if (command.condition() != SetOverride.Condition.INSTANCE_REGISTERED) {
-            return change(command, List.of(key), requestKey);
+            return change(command, List.of(key), request);
         }
         return withInstances(service, registered -> {
             command.checkAmong(registered);
             return change(
                     new SetOverride(service, key, command.patch(), SetOverride.Condition.ALWAYS),
                     List.of(key),
-                    requestKey);
+                    request);
         });
     }
 
-    private CompletableFuture<?> edit(EditMetadata command, long requestKey) {
+    private CompletableFuture<?> edit(EditMetadata command, Request request) {
         ServiceName service = command.service();
         return withInstances(service, registered -> {
             List<InstanceKey> keys = command.among(registered);
@@ -288,7 +270,7 @@ public final class DurableCommands {
                     keys.stream().anyMatch(key -> store.services().instance(service, key) == null);
             EditMetadata checked =
                     new EditMetadata(service, Set.copyOf(keys), command.edit(), command.entries(), hasEphemeral);
-            return convert(service, keys).thenCompose(done -> change(checked, keys, requestKey));
+            return convert(service, keys).thenCompose(done -> change(checked, keys, request));
         });
     }
 
@@ -300,32 +282,29 @@ public final class DurableCommands {
                 .thenComposeAsync(name -> next.apply(Set.copyOf(shard.storedKeys(name))), shard.loop()::run);
     }
 
-    /** Writes a change of the overrides of some instances if their present values and the limits allow it. */
-    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> change(
-            DurableCommand<T> command, List<InstanceKey> keys, long requestKey) {
-        ServiceData copy = store.services().about(command.service(), keys);
-        int more = keys.size() - copy.overrides.size();
-        long bytes = copy.bytes();
-        var unused = command.applyTo(new ServiceDataEditor(command.service(), copy, registry.limits(), 0));
-        int most = registry.limits().overrides().count();
-        double room = share(command) * most * registry.shards().size();
-        if (more > 0 && store.services().overrideCount() + more > room) {
-            String limit = share(command) < 1 ? "the writers' share of max-overrides" : "max-overrides";
-            throw RegistryException.exhausted(limit, (long) (share(command) * most), ErrorText.REMOVE_SOME.of());
-        }
-        registry.checkRoom(command.service(), 0, copy.bytes() - bytes);
-        return store.submit(command, requestKey);
+    /** Writes a command that adds nothing. */
+    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> submit(
+            DurableCommand<T> command, Request request) {
+        return store.submit(command, request.by().account(), request.key());
     }
 
-    /**
-     * The share of the override limit that a command may fill. Users with write permission and migrations get half, or
-     * three quarters to disable an instance, so that room remains for operators.
-     */
-    private static double share(DurableCommand<?> command) {
-        if (command instanceof DurableCommand.SwapOverride swap) {
-            return Boolean.FALSE.equals(swap.next().values().enabled()) ? 0.75 : 0.5;
+    /** Writes a change of some instances or their overrides if their present values and the limits allow it. */
+    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> change(
+            DurableCommand<T> command, List<InstanceKey> keys, Request request) {
+        return quota.submit(command, quota.growth(command, keys), request.by(), request.key());
+    }
+
+    /** Writes settings if the limits allow it. Only the log decides about their conditions. */
+    private <T extends @Nullable Object> CompletableFuture<Outcome<T>> configure(
+            DurableCommand<T> command, @Nullable Map<String, String> metadata, Request request) {
+        DurableUsage more;
+        try {
+            more = quota.growth(command, List.of());
+        } catch (RegistryException unmet) {
+            // The condition may be true when the log applies the command.
+            more = new DurableUsage(0, 0, MemoryLimits.of(metadata), 0, 0, 0, 0);
         }
-        return 1;
+        return quota.submit(command, more, request.by(), request.key());
     }
 
     /**

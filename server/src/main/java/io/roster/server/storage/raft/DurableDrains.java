@@ -3,14 +3,13 @@
 package io.roster.server.storage.raft;
 
 import io.roster.server.core.command.DrainCommand;
+import io.roster.server.core.command.Requester;
 import io.roster.server.core.model.AttributedOverride;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.MetadataView;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.state.Registry;
-import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -19,12 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads and changes the drains. Thread: any; does not block. */
 public final class DurableDrains {
 
-    /** Each is compared with every instance that registers. */
-    private static final int MAX_HELD = 500;
-
     private final DurableStore store;
 
-    private final Registry registry;
+    private final DurableQuota quota;
 
     /** What operators have set for one instance, which need not be registered. */
     public record Entry(
@@ -40,10 +36,10 @@ public final class DurableDrains {
         }
     }
 
-    DurableDrains(DurableStore store, Registry registry) {
+    DurableDrains(DurableStore store, DurableQuota quota) {
         this.store = store;
 
-        this.registry = registry;
+        this.quota = quota;
     }
 
     /** The revision that a start can expect. When it is returned, the registry shows all drains up to it. */
@@ -83,29 +79,14 @@ public final class DurableDrains {
     }
 
     /** Starts or ends a drain; completes when every reader of this server sees it. */
-    public CompletableFuture<?> execute(DrainCommand command) {
-        if (command.action() == DrainCommand.Action.START) {
-            checkRoom(command);
-        }
-        return store.submit(command);
+    public CompletableFuture<?> execute(DrainCommand command, Requester by) {
+        return command.action() == DrainCommand.Action.START
+                ? quota.submit(command, by)
+                : store.submit(command, by.account());
     }
 
-    private void checkRoom(DrainCommand command) {
-        if (command.applyToHeld(held()).size() > Math.max(MAX_HELD, held().size())) {
-            throw RegistryException.exhausted("held drains", MAX_HELD, "undrain some");
-        }
-        long more = command.instances().entrySet().stream()
-                .mapToLong(each -> each.getValue().size()
-                        - store.services()
-                                .about(each.getKey(), each.getValue())
-                                .drains
-                                .size())
-                .sum();
-        int most = registry.limits().overrides().count();
-        if (more > 0
-                && store.services().drainedCount() + more
-                        > (long) most * registry.shards().size()) {
-            throw RegistryException.exhausted("max-overrides", most, "undrain some instances");
-        }
+    /** What each namespace uses of the limits for overrides and drains. */
+    public DurableBudgets budgets() {
+        return store.budgets();
     }
 }

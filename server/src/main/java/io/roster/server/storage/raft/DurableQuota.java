@@ -3,104 +3,224 @@
 package io.roster.server.storage.raft;
 
 import io.roster.server.client.PrincipalQuota;
+import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
+import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.DurableCommand.SwapOverride;
-import io.roster.server.core.command.WriterQuota;
-import io.roster.server.core.model.DurableUsage;
-import io.roster.server.core.model.Instance;
+import io.roster.server.core.command.Requester;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.InstanceKey;
-import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
+import io.roster.server.core.model.RegistryBudgets;
 import io.roster.server.core.model.ServiceName;
-import io.roster.server.core.report.RegistryStats;
 import io.roster.server.core.state.Registry;
+import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The quota that all writers share for services, overrides and persistent instances, because these have no owner. It is
- * checked before a command is written, so stored data is never affected. Thread: any; guarded by this object's monitor.
+ * Checks what a command adds against the {@link DurableBudgets} before it is written, so stored data is never affected.
+ *
+ * <ul>
+ *   <li>A namespace gets a share of what the others leave. Only the totals limit a migration, an operator of the whole
+ *       server, and a server without authentication.
+ *   <li>Writers leave a part of that share to the namespace's operators. {@code --principal-share} caps them too,
+ *       except when they disable an instance.
+ *   <li>What takes an instance out of traffic may use the {@link ReservedPlaces} if it does not fit.
+ *   <li>No limit rejects a drain by an operator of the whole server.
+ * </ul>
+ *
+ * <p>Thread: any; does not block. Checks hold this object's monitor, so each one counts the commands before it.
  */
-final class DurableQuota implements WriterQuota {
-
-    /** An application must be able to take its instance out of traffic when the quota is full. */
-    private static final double TO_DISABLE = 1.5;
+final class DurableQuota {
 
     private final DurableStore store;
     private final Registry registry;
-    private final PrincipalQuota quota;
+    private final DurableBudgets budgets;
 
-    /** What the commands will add that are being written. */
-    private DurableUsage reserved = DurableUsage.NONE;
+    /** The part of each limit that the writers of one namespace may fill. */
+    private final double writerShare;
+
+    // Apart, so that a writer cannot keep an operator from draining.
+    private final ReservedPlaces forOverrides = new ReservedPlaces();
+    private final ReservedPlaces forDrains = new ReservedPlaces();
 
     DurableQuota(DurableStore store, Registry registry, PrincipalQuota quota) {
         this.store = store;
         this.registry = registry;
-        this.quota = quota;
+        this.budgets = store.budgets();
+        this.writerShare = (double) quota.registrations() / registry.limits().instances();
     }
 
-    @Override
-    public synchronized Runnable reserve(DurableCommand<?> command) {
-        DurableUsage more = growth(command);
-        DurableUsage pending = reserved.plus(1, more);
-        DurableUsage used = store.services().usage().plus(1, pending);
-        RegistryStats all = registry.stats();
-        Limits limits = registry.limits();
-        boolean disables = command instanceof SwapOverride swap
-                && Boolean.FALSE.equals(swap.next().values().enabled());
-        double share = (double) quota.registrations() / limits.instances() * (disables ? TO_DISABLE : 1);
-        if (more.services() > 0) {
-            check("max-services", limits.services(), share, used.services(), all.heldServices() + pending.services());
-        }
-        if (more.instances() > 0) {
-            check("max-instances", limits.instances(), share, used.instances(), all.claims() + pending.instances());
-        }
-        if (more.bytes() > 0) {
-            check(
-                    "max-registry-bytes",
-                    limits.memory().registryBytes(),
-                    share,
-                    used.bytes(),
-                    all.bytes() + pending.bytes());
-        }
-        reserved = pending;
-        return () -> release(more);
-    }
-
-    private DurableUsage growth(DurableCommand<?> command) {
-        List<InstanceKey> keys = List.of();
-        if (command instanceof DurableCommand.DeregisterPersistentInstances) {
-            return DurableUsage.NONE;
-        } else if (command instanceof DurableCommand.RegisterPersistentInstances register) {
-            keys = register.instances().stream().map(Instance::key).toList();
-        } else if (command instanceof SwapOverride swap) {
-            keys = List.of(swap.key());
-        }
+    /**
+     * What a command would add to the present data.
+     *
+     * @param keys the instances that it changes
+     * @throws RegistryException the error with which it would fail
+     */
+    DurableUsage growth(DurableCommand<?> command, List<InstanceKey> keys) {
         ServiceName service = command.service();
         ServiceData copy = store.services().about(service, keys);
-        // A swap expects the override without the drains that may be stored in it.
-        keys.forEach(key -> copy.replaceDrains(key, KeptDrains.NONE));
-        long instances = copy.instances.size();
-        long bytes = copy.bytes();
+        DurableUsage before = copy.usage(service);
+        if (copy.isEmpty() && store.services().has(service)) {
+            before = new DurableUsage(1, 0, MemoryLimits.of(service), 0, 0, 0, 0);
+        }
         var unused = command.applyTo(new ServiceDataEditor(service, copy, registry.limits(), 0));
-        long services = copy.isEmpty() || store.services().has(service) ? 0 : 1;
-        return new DurableUsage(
-                services,
-                Math.max(0, copy.instances.size() - instances),
-                Math.max(0, copy.bytes() - bytes) + services * MemoryLimits.of(service));
+        return copy.usage(service).growthSince(before);
     }
 
-    private void check(String limit, long max, double share, long used, long usedByAll) {
-        long most = Math.max(1, (long) (share * max));
-        if (used > most) {
+    /**
+     * Writes a command that adds so much.
+     *
+     * @throws RegistryException RESOURCE_EXHAUSTED if there is no room
+     */
+    <T extends @Nullable Object> CompletableFuture<Outcome<T>> submit(
+            DurableCommand<T> command, DurableUsage more, Requester by, long requestKey) {
+        CompletableFuture<?> written = admit(command, more, by);
+        return whilePending(written, () -> store.submit(command, by.account(), requestKey));
+    }
+
+    /**
+     * Writes a command that starts a drain.
+     *
+     * @throws RegistryException RESOURCE_EXHAUSTED if there is no room
+     */
+    CompletableFuture<?> submit(DrainCommand command, Requester by) {
+        return whilePending(admit(command, by), () -> store.submit(command, by.account()));
+    }
+
+    private static <T> CompletableFuture<T> whilePending(
+            CompletableFuture<?> written, Supplier<CompletableFuture<T>> write) {
+        return CompletableFuture.completedFuture(written)
+                .thenCompose(admitted -> write.get())
+                .whenComplete((result, failure) -> written.complete(null));
+    }
+
+    /** Counts a command as pending until the returned future is completed. */
+    private synchronized CompletableFuture<?> admit(DurableCommand<?> command, DurableUsage more, Requester by) {
+        CompletableFuture<?> written = new CompletableFuture<>();
+        ServiceName service = command.service();
+        InstanceKey disabled = disabledBy(command);
+        try {
+            if (by.kind() == Requester.Kind.WRITER) {
+                checkWriter(service, more, disabled != null);
+            } else if (by.kind() == Requester.Kind.SERVER && command instanceof SwapOverride && disabled == null) {
+                // A migration and the applications of a server without authentication leave room for operators, too.
+                checkLeavesRoom(budgets.overrides(), service, more.overrides());
+            }
+            check(service.namespace(), more, isNew(service, more), by);
+        } catch (RegistryException full) {
+            if (disabled == null || !takesReservedPlace(service, disabled, more, written)) {
+                throw full.retryAfter(0);
+            }
+        }
+        countPending(service.namespace(), more, written);
+        return written;
+    }
+
+    private static @Nullable InstanceKey disabledBy(DurableCommand<?> command) {
+        if (command instanceof SwapOverride swap) {
+            return Boolean.FALSE.equals(swap.next().values().enabled()) ? swap.key() : null;
+        }
+        return command instanceof SetOverride set && Boolean.FALSE.equals(set.patch().enabled()) ? set.key() : null;
+    }
+
+    private boolean isNew(ServiceName service, DurableUsage more) {
+        return more.services() > 0 && !registry.exists(service);
+    }
+
+    private void checkWriter(ServiceName service, DurableUsage more, boolean disables) {
+        RegistryBudgets all = registry.budgets();
+        String namespace = service.namespace();
+        DurableUsage pending = budgets.pending(namespace);
+        if (!disables) {
+            DurableUsage used = budgets.stored(namespace).plus(pending);
+            checkCap("max-services", all.services(), namespace, used.services(), more.services());
+            checkCap("max-instances", all.instances(), namespace, used.instances(), more.instances());
+            checkCap("max-registry-bytes", all.bytes(), namespace, used.bytes(), more.bytes());
+            checkCap("max-overrides", budgets.overrides(), namespace, used.overrides(), more.overrides());
+        }
+        checkLeavesRoom(all.services(), service, isNew(service, more) ? 1 + pending.services() : 0);
+        checkLeavesRoom(all.bytes(), service, more.bytes());
+        checkLeavesRoom(budgets.overrides(), service, more.overrides());
+    }
+
+    private void checkCap(String limit, Budget budget, String namespace, long used, long more) {
+        long most = Math.max(1, (long) (writerShare * budget.max()));
+        if (more > 0 && used + more > most) {
             throw RegistryException.exhausted(
-                    "the share of " + limit + " for created services, overrides and persistent instances",
+                    "the writers' share of " + limit + " in namespace " + namespace,
                     most,
-                    "ask an operator to remove some, or raise --principal-share");
+                    "remove some services, overrides or persistent instances, or raise --principal-share");
         }
     }
 
-    private synchronized void release(DurableUsage written) {
-        reserved = reserved.plus(-1, written);
+    private static void checkLeavesRoom(Budget budget, ServiceName service, long more) {
+        String owner = DurableBudgets.owner(service.namespace());
+        if (more > 0 && budget.used(owner) + more > Math.ceil(Budget.MOST * budget.maxOf(owner))) {
+            throw budget.rejection(owner);
+        }
+    }
+
+    private void check(String namespace, DurableUsage more, boolean isNewService, Requester by) {
+        String owner = by.hasShare() ? DurableBudgets.owner(namespace) : "";
+        DurableUsage pending = budgets.pending(namespace);
+        budgets.overrides().check(owner, more.overrides());
+        registry.budgets()
+                .check(
+                        owner,
+                        isNewService ? 1 + pending.services() : 0,
+                        more.instances() > 0 ? more.instances() + pending.instances() : 0,
+                        more.bytes());
+    }
+
+    private boolean takesReservedPlace(ServiceName service, InstanceKey key, DurableUsage more, Future<?> written) {
+        boolean hasInstances = registry.hasKind(service, false) || registry.hasKind(service, true);
+        BooleanSupplier isStored =
+                () -> !store.services().about(service, List.of(key)).overrides.isEmpty();
+        return hasInstances
+                && more.bytes() <= ReservedPlaces.MAX_BYTES
+                && forOverrides.take(service.namespace(), List.of(isStored), written);
+    }
+
+    private synchronized CompletableFuture<?> admit(DrainCommand command, Requester by) {
+        CompletableFuture<?> written = new CompletableFuture<>();
+        Map<String, DrainGrowth> growths = DrainGrowth.of(command, store);
+        try {
+            if (by.kind() != Requester.Kind.SERVER_OPERATOR) {
+                growths.forEach((namespace, growth) -> {
+                    checkDrains(namespace, growth, by, written);
+                    countPending(namespace, growth.usage(), written);
+                });
+            }
+        } catch (RegistryException full) {
+            written.complete(null);
+            throw full.retryAfter(0);
+        }
+        return written;
+    }
+
+    private void checkDrains(String namespace, DrainGrowth growth, Requester by, Future<?> written) {
+        String owner = by.hasShare() ? DurableBudgets.owner(namespace) : "";
+        try {
+            budgets.heldDrains().check(owner, growth.usage().heldDrains());
+            budgets.drained().check(owner, growth.usage().drained());
+            registry.budgets().heap().check(owner, growth.usage().drainBytes());
+        } catch (RegistryException full) {
+            if (!forDrains.take(namespace, growth.entries(), written)) {
+                throw full;
+            }
+        }
+    }
+
+    private void countPending(String namespace, DurableUsage more, CompletableFuture<?> written) {
+        budgets.countPending(namespace, more);
+        var unused = written.thenRun(() -> budgets.countPending(namespace, more.negated()));
     }
 }

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.storage.raft;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.Multisets;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.roster.proto.storage.v1.Record;
@@ -10,7 +13,6 @@ import io.roster.proto.storage.v1.StoredService;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.model.Drain;
-import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
@@ -34,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,10 +54,8 @@ final class DurableServices {
     /** Event loops read it without the monitor. */
     private volatile DurableUsage usage = DurableUsage.NONE;
 
-    private long instanceBytes;
-
-    private long overrideCount;
-    private long drainedCount;
+    /** Null unless this is the state that readers see. */
+    private @Nullable DurableBudgets budgets;
 
     /** The held drains of hosts, zones and applications. */
     private List<Drain> held = List.of();
@@ -89,7 +90,7 @@ final class DurableServices {
         ServiceData present = services.get(name);
         ServiceData data = present == null ? new ServiceData() : present;
         ServiceDataEditor editor = new ServiceDataEditor(name, data, LIMITS, index);
-        count(name, data, -1);
+        beforeChange(name, data);
         Map<InstanceKey, Long> before = mayStart(command) ? periodsInTraffic(name) : null;
         Object value;
         try {
@@ -97,7 +98,7 @@ final class DurableServices {
         } catch (RuntimeException failure) {
             throw DurableState.asRefusal(failure);
         } finally {
-            count(name, data, 1);
+            afterChange(name, data);
         }
         if (data.isEmpty()) {
             services.remove(name);
@@ -179,20 +180,20 @@ final class DurableServices {
                 periods.put(name, periodsInTraffic(name));
             }
         }
-        held = command.applyToHeld(held);
+        replaceHeld(command.applyToHeld(held));
         drainRevision += command.action() == DrainCommand.Action.START ? 1 : 0;
         Map<ServiceName, ServiceChange> changes = new HashMap<>();
         instances.forEach((name, keys) -> {
             ServiceData data = services.computeIfAbsent(name, first -> new ServiceData());
             ServiceData before = data.about(keys);
-            count(name, data, -1);
+            beforeChange(name, data);
             for (InstanceKey key : keys) {
                 long revision = command.action() == DrainCommand.Action.START
                         ? drainRevision
                         : data.drains.getOrDefault(key, KeptDrains.NONE).revision();
                 data.replaceDrains(key, new KeptDrains(command.applyTo(data.drainsOf(key)), revision));
             }
-            count(name, data, 1);
+            afterChange(name, data);
             changes.put(name, before.changeTo(data.about(keys)));
             if (data.isEmpty()) {
                 services.remove(name);
@@ -249,17 +250,47 @@ final class DurableServices {
         return drainRevision;
     }
 
-    /** The number of instances with drains of their own. */
-    synchronized long drainedCount() {
-        return drainedCount;
+    /** From now on, charges all data to these budgets instead of the former ones; null stands for none. */
+    synchronized void chargeTo(@Nullable DurableBudgets next) {
+        chargeAll(DurableUsage::negated);
+        budgets = next;
+        chargeAll(UnaryOperator.identity());
     }
 
-    private void count(ServiceName name, ServiceData data, int sign) {
-        servicesDigest += sign * data.digest(name);
-        usage = usage().plus(sign, data.usage(name));
-        instanceBytes += sign * data.instanceBytes;
-        overrideCount += (long) sign * data.overrides.size();
-        drainedCount += (long) sign * data.drains.size();
+    private void chargeAll(UnaryOperator<DurableUsage> sign) {
+        services.forEach((name, data) -> charge(name.namespace(), sign.apply(data.counted)));
+        held.forEach(drain -> charge(drain.scope().namespace(), sign.apply(DurableUsage.ofHeld(drain))));
+    }
+
+    private void charge(String namespace, DurableUsage more) {
+        if (budgets != null) {
+            budgets.countStored(namespace, more);
+        }
+    }
+
+    private void replaceHeld(List<Drain> next) {
+        Multiset<Drain> before = HashMultiset.create(held);
+        Multiset<Drain> after = HashMultiset.create(next);
+        for (Drain ended : Multisets.difference(before, after)) {
+            charge(ended.scope().namespace(), DurableUsage.ofHeld(ended).negated());
+        }
+        for (Drain started : Multisets.difference(after, before)) {
+            charge(started.scope().namespace(), DurableUsage.ofHeld(started));
+        }
+        held = next;
+    }
+
+    private void beforeChange(ServiceName name, ServiceData data) {
+        servicesDigest -= data.digest(name);
+    }
+
+    /** Charges only the difference, because other threads check the budgets meanwhile. */
+    private void afterChange(ServiceName name, ServiceData data) {
+        servicesDigest += data.digest(name);
+        DurableUsage more = data.usage(name).minus(data.counted);
+        data.counted = data.counted.plus(more);
+        usage = usage().plus(more);
+        charge(name.namespace(), more);
         if (data.overriddenKeys().isEmpty()) {
             overridden.remove(name);
         } else {
@@ -274,11 +305,6 @@ final class DurableServices {
     /** The number of persistent instances. */
     synchronized long instanceCount() {
         return usage.instances();
-    }
-
-    /** The estimated memory of the persistent instances. */
-    synchronized long instanceBytes() {
-        return instanceBytes;
     }
 
     /** Whether a service has durable data. */
@@ -297,10 +323,6 @@ final class DurableServices {
         Instance present = instance(service, given.key());
         InstanceOverride override = data(service).ownOverride(given.key());
         return SlowStart.meant(given, present == null || override == null ? present : override.applyTo(present));
-    }
-
-    synchronized long overrideCount() {
-        return overrideCount;
     }
 
     /** The services that have overrides or drains; may be iterated while they change. */
@@ -390,7 +412,7 @@ final class DurableServices {
     synchronized void restore(StoredService stored) {
         ServiceName name = StoredMapper.name(stored);
         ServiceData data = services.computeIfAbsent(name, unused -> new ServiceData());
-        count(name, data, -1);
+        beforeChange(name, data);
         if (stored.hasSettings()) {
             data.settings = StoredMapper.settings(stored.getSettings());
         }
@@ -402,12 +424,12 @@ final class DurableServices {
                         each -> data.inTrafficSinceMs.put(StoredMapper.key(each.getKey()), each.getInTrafficSinceMs()));
         stored.getDrainsList()
                 .forEach(drains -> data.putDrains(StoredMapper.key(drains.getKey()), KeptDrains.of(drains)));
-        count(name, data, 1);
+        afterChange(name, data);
     }
 
     /** Replaces the held drains. */
     synchronized void restore(StoredDrains stored) {
-        held = TrafficMapper.drains(stored);
+        replaceHeld(TrafficMapper.drains(stored));
         drainRevision = stored.getRevision();
     }
 
@@ -429,7 +451,9 @@ final class DurableServices {
     }
 
     synchronized void clear() {
-        services.forEach((name, data) -> count(name, data, -1));
+        chargeAll(DurableUsage::negated);
+        usage = DurableUsage.NONE;
+        servicesDigest = 0;
         services.clear();
         overridden.clear();
         held = List.of();

@@ -7,6 +7,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.roster.proto.storage.v1.StoredCommand;
 import io.roster.proto.storage.v1.StoredMembers;
 import io.roster.server.client.ClientManager;
+import io.roster.server.config.ConfigChange;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigListener;
 import io.roster.server.config.ConfigState;
@@ -66,6 +67,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
     private final LogApplier applier;
     private final LocalLog log;
     private final HistoryBudget budget;
+    private final DurableBudgets budgets;
     private final DiskReserve reserve;
 
     /**
@@ -131,7 +133,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         this.listeners = new ChangeListeners(registry.registry().inheritance()::use);
         this.commands = new ReopeningLog(
                 this::openLog, isOnDisk ? ReopeningLog::thread : name -> MoreExecutors.newDirectExecutorService());
-        this.waiting = new WaitingCommands(commands);
+        this.waiting = new WaitingCommands(commands, registry.registry().limits().memory().share());
+        this.budgets = new DurableBudgets(registry.registry());
         this.configHistory = configHistory;
         this.clock = registry.registry().clock();
         this.contents = contents;
@@ -142,6 +145,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                         configMemory.unused(),
                         registry.registry().traffic().zones()),
                 registry,
+                budgets,
                 listeners,
                 commands,
                 waiting,
@@ -164,6 +168,11 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     boolean isOnDisk() {
         return isOnDisk;
+    }
+
+    /** What each namespace uses of the limits for overrides and drains. */
+    public DurableBudgets budgets() {
+        return budgets;
     }
 
     /** This server's replica of the Raft log. */
@@ -284,6 +293,11 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
      * event loop or on the thread that applies the log, so what follows it must not block.
      */
     public CompletableFuture<Outcome<@Nullable Object>> submit(StoredCommand.Builder stored) {
+        return submit(stored, "");
+    }
+
+    /** The same for a sender that gets only a share of the places for waiting commands. */
+    private CompletableFuture<Outcome<@Nullable Object>> submit(StoredCommand.Builder stored, String sender) {
         long number = lastNumber.incrementAndGet();
         if (log.isShared() && stored.getRequestKey() == 0) {
             // A new leader that has started from a snapshot would not recognize an entry that is sent again.
@@ -301,7 +315,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
             return CompletableFuture.failedFuture(RegistryException.exhausted(
                     "command: " + command.length + " bytes (expected: at most " + maxBytes + "; change less at once)"));
         }
-        return waiting.write(number, command);
+        return waiting.write(sender, number, command);
     }
 
     /**
@@ -310,18 +324,29 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
      * @param requestKey makes retries take effect once, or 0
      */
     <T extends @Nullable Object> CompletableFuture<Outcome<T>> submit(DurableCommand<T> command, long requestKey) {
+        return submit(command, "", requestKey);
+    }
+
+    /** The same for an account. Without one, the command waits in a place of its namespace. */
+    <T extends @Nullable Object> CompletableFuture<Outcome<T>> submit(
+            DurableCommand<T> command, String account, long requestKey) {
         StoredCommand.Builder stored = CommandMapper.stored(command);
         boolean changesSettings = stored.hasConfigure() || stored.hasConfigureCluster() || stored.hasDeclare();
         long revision = configs().revision();
-        return typed(
-                submit(stored.setRevisionBase(changesSettings && RevisionRanges.isRestored(revision) ? revision : 0)
-                        .setAtMs(applier.wallClockMs())
-                        .setRequestKey(requestKey)));
+        stored.setRevisionBase(changesSettings && RevisionRanges.isRestored(revision) ? revision : 0)
+                .setAtMs(applier.wallClockMs())
+                .setRequestKey(requestKey);
+        return typed(submit(stored, account.isEmpty() ? Budget.namespace(command.service().namespace()) : account));
     }
 
     /** Writes a drain command to the Raft log. The future completes when every reader can see the effect. */
     CompletableFuture<Outcome<@Nullable Void>> submit(DrainCommand command) {
-        return typed(submit(CommandMapper.stored(command).setAtMs(applier.wallClockMs())));
+        return submit(command, "");
+    }
+
+    /** The same for an account. Its drains have a share of their own, so its other commands cannot keep them out. */
+    CompletableFuture<Outcome<@Nullable Void>> submit(DrainCommand command, String account) {
+        return typed(submit(CommandMapper.stored(command).setAtMs(applier.wallClockMs()), "drains " + account));
     }
 
     @SuppressWarnings("unchecked") // The decoded command returns the same type as the submitted one.
@@ -356,9 +381,18 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         } catch (RegistryException refusal) {
             return CompletableFuture.failedFuture(refusal);
         }
-        return submit(CommandMapper.stored(command, limits).setRequestKey(requestKey))
+        return submit(CommandMapper.stored(command, limits).setRequestKey(requestKey), sender(command))
                 .whenComplete((outcome, failure) -> reserved.end())
                 .thenApply(Outcome::revision);
+    }
+
+    /** The author's account. Commands without one share like one sender. */
+    private static String sender(ConfigCommand command) {
+        if (command instanceof ConfigCommand.Batch batch && !batch.commands().isEmpty()) {
+            return sender(batch.commands().get(0));
+        }
+        ConfigChange change = command.change();
+        return change == null ? ConfigChange.ANONYMOUS_ACCOUNT : change.account();
     }
 
     private HistoryLimits historyLimits(ConfigCommand command) {

@@ -34,6 +34,7 @@ final class LogApplier implements CommandLog.Applier {
 
     private final Supplier<DurableState> newState;
     private final RegistryUpdater registry;
+    private final DurableBudgets budgets;
     private final ChangeListeners listeners;
     private final ReopeningLog commands;
     private final WaitingCommands waiting;
@@ -61,6 +62,7 @@ final class LogApplier implements CommandLog.Applier {
     LogApplier(
             Supplier<DurableState> newState,
             RegistryUpdater registry,
+            DurableBudgets budgets,
             ChangeListeners listeners,
             ReopeningLog commands,
             WaitingCommands waiting,
@@ -68,10 +70,12 @@ final class LogApplier implements CommandLog.Applier {
         this.disk = disk;
         this.newState = newState;
         this.registry = registry;
+        this.budgets = budgets;
         this.listeners = listeners;
         this.commands = commands;
         this.waiting = waiting;
         this.state = newState.get();
+        state.services().chargeTo(budgets);
     }
 
     void listen(LogListener listener) {
@@ -133,6 +137,8 @@ final class LogApplier implements CommandLog.Applier {
         DurableState before = state;
         // What a replay has dropped again was reported when it happened.
         var unused = next.configs().takeLosses();
+        before.services().chargeTo(null);
+        next.services().chargeTo(budgets);
         // In this order: a snapshot may be saved at any time.
         state = next;
         isLoaded = true;

@@ -5,7 +5,6 @@ package io.roster.server.storage.raft;
 import com.google.common.collect.Sets;
 import io.roster.server.core.model.Digest;
 import io.roster.server.core.model.Drain;
-import io.roster.server.core.model.DurableUsage;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.InstanceOverride;
@@ -36,10 +35,13 @@ final class ServiceData {
     /** The persistent instances, as they were registered. Only {@link #put} and {@link #remove} change it. */
     final Map<InstanceKey, Instance> instances = new HashMap<>(4);
 
-    /** The estimated memory of the instances. */
-    long instanceBytes;
+    /** What {@link DurableServices} has counted for this service. */
+    DurableUsage counted = DurableUsage.NONE;
 
+    // The estimated memory.
+    private long instanceBytes;
     private long overrideBytes;
+    private long drainBytes;
 
     /** The sum of the digests of all instances, overrides and drains. */
     private long digest;
@@ -105,6 +107,7 @@ final class ServiceData {
     void putDrains(InstanceKey key, KeptDrains next) {
         KeptDrains former = next.all().isEmpty() ? drains.remove(key) : drains.put(key, next);
         digest += digest(key, next) - digest(key, former == null ? KeptDrains.NONE : former);
+        drainBytes += DurableUsage.bytesOf(next.all()) - (former == null ? 0 : DurableUsage.bytesOf(former.all()));
     }
 
     /** Replaces all drains of an instance, including those stored in its override in the {@link MetadataView}. */
@@ -190,13 +193,12 @@ final class ServiceData {
                                 settings.selector()));
     }
 
-    /** The estimated memory of the settings, instances and overrides. */
-    long bytes() {
-        return MemoryLimits.of(settings) + instanceBytes + overrideBytes;
-    }
-
     DurableUsage usage(ServiceName name) {
-        return isEmpty() ? DurableUsage.NONE : new DurableUsage(1, instances.size(), MemoryLimits.of(name) + bytes());
+        if (isEmpty()) {
+            return DurableUsage.NONE;
+        }
+        long bytes = MemoryLimits.of(name) + MemoryLimits.of(settings) + instanceBytes + overrideBytes;
+        return new DurableUsage(1, instances.size(), bytes, overrides.size(), drains.size(), 0, drainBytes);
     }
 
     /** Copies the settings, and the persistent instances, overrides and drains with the given keys. */

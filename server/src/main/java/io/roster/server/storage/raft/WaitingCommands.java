@@ -3,6 +3,7 @@
 package io.roster.server.storage.raft;
 
 import io.roster.proto.storage.v1.StoredCommand;
+import io.roster.server.core.model.Budget;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
@@ -20,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,10 +54,11 @@ final class WaitingCommands {
     private final ReopeningLog commands;
     private final ConcurrentMap<Long, CompletableFuture<Outcome<@Nullable Object>>> all = new ConcurrentHashMap<>();
 
-    /** Commands without an answer of the log, and their size. */
-    private final AtomicInteger pending = new AtomicInteger();
+    /** Commands without an answer of the log, and their size, by sender. */
+    private final Budget pending;
 
-    private final AtomicLong pendingBytes = new AtomicLong();
+    private final Budget pendingBytes;
+
     private final AtomicLong failures = new AtomicLong();
 
     /** Whether the last command has failed. It only keeps the server's log short. */
@@ -66,8 +67,13 @@ final class WaitingCommands {
     /** The highest number of a waiting command at each of the last calls of {@link #onSecond}, which owns it. */
     private final Queue<Long> newestBySecond = new ArrayDeque<>();
 
-    WaitingCommands(ReopeningLog commands) {
+    /** @param share what one sender can use of what the others leave */
+    WaitingCommands(ReopeningLog commands, double share) {
         this.commands = commands;
+        // A lone sender has room for the largest command.
+        long maxBytes = Math.max(MAX_WAITING_BYTES, (long) (CommandLog.MAX_COMMAND_BYTES / share) + 1);
+        this.pending = new Budget("changes that wait for the disk", MAX_WAITING, share, "try again later");
+        this.pendingBytes = new Budget("bytes that wait for the disk", maxBytes, share, "try again later");
     }
 
     /** Identifies the commands of this run in the log. */
@@ -95,20 +101,19 @@ final class WaitingCommands {
     /**
      * Writes a command. It is refused at once if too many wait.
      *
+     * @param sender is charged for it; empty if only the totals limit it
      * @param number identifies the command in this run
      * @return see {@link DurableStore#submit(StoredCommand.Builder)}
      */
-    CompletableFuture<Outcome<@Nullable Object>> write(long number, byte[] command) {
-        if (pending.get() >= MAX_WAITING || pendingBytes.get() + command.length > MAX_WAITING_BYTES) {
+    CompletableFuture<Outcome<@Nullable Object>> write(String sender, long number, byte[] command) {
+        if (!admit(sender, command.length)) {
             return CompletableFuture.failedFuture(tooMany());
         }
         CompletableFuture<Outcome<@Nullable Object>> request = new CompletableFuture<>();
         all.put(number, request);
-        pending.incrementAndGet();
-        pendingBytes.addAndGet(command.length);
         CompletableFuture<?> unused = commands.append(command).whenComplete((applied, failure) -> {
-            pending.decrementAndGet();
-            pendingBytes.addAndGet(-command.length);
+            pending.count(sender, -1);
+            pendingBytes.count(sender, -command.length);
             if (failure != null) {
                 onFailure(number, Futures.cause(failure));
                 return;
@@ -125,6 +130,15 @@ final class WaitingCommands {
             }
         });
         return request;
+    }
+
+    private synchronized boolean admit(String sender, int bytes) {
+        if (!pending.fits(sender, 1) || !pendingBytes.fits(sender, bytes)) {
+            return false;
+        }
+        pending.count(sender, 1);
+        pendingBytes.count(sender, bytes);
+        return true;
     }
 
     static RegistryException tooMany() {

@@ -3,7 +3,12 @@
 package io.roster.server.scenario.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.proto.v1.DrainAllRequest;
+import io.roster.proto.v1.DrainScope;
+import io.roster.proto.v1.InstanceSelector;
+import io.roster.proto.v1.ScopedSelector;
 import io.roster.server.fixture.client.Peer;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
@@ -29,6 +34,7 @@ class WriterQuotaTest extends Sites {
     private static final ApiToken ADMIN = ApiToken.random();
     private static final ApiToken SHOP = ApiToken.random();
     private static final ApiToken OTHER = ApiToken.random();
+    private static final ApiToken TEAM = ApiToken.random();
     private static final String OK = "HTTP/1.1 200";
     private static final String LARGE = "%7B%22a%22:%22" + "x".repeat(1_000) + "%22%7D";
     private static final String INSTANCE = " /nacos/v1/ns/instance?ip=127.0.0.1&";
@@ -50,8 +56,8 @@ class WriterQuotaTest extends Sites {
         "MAX_REGISTRY_BYTES, 60000, disabled",
         "MAX_REGISTRY_BYTES, 60000, persistent",
         "MAX_REGISTRY_BYTES, 60000, ephemeral",
-        "MAX_REGISTRY_BYTES, 60000, services ephemeral",
-        "MAX_REGISTRY_BYTES, 60000, ephemeral services",
+        "MAX_REGISTRY_BYTES, 120000, services ephemeral",
+        "MAX_REGISTRY_BYTES, 120000, ephemeral services",
         "MAX_SERVICES, 40, services ephemeral",
         "MAX_SERVICES, 40, ephemeral persistent",
         "MAX_INSTANCES, 40, persistent ephemeral",
@@ -65,9 +71,9 @@ class WriterQuotaTest extends Sites {
             fill(site, kind);
         }
 
-        assertThat(send(site, OTHER, "POST" + INSTANCE + "serviceName=cart&port=999"))
+        assertThat(send(site, OTHER, "POST" + INSTANCE + "namespaceId=dev&serviceName=cart&port=999"))
                 .startsWith(OK);
-        assertThat(send(site, ADMIN, "PUT" + INSTANCE + "serviceName=cart&port=999&weight=2"))
+        assertThat(send(site, ADMIN, "PUT" + INSTANCE + "namespaceId=dev&serviceName=cart&port=999&weight=2"))
                 .startsWith(OK);
         assertThat(send(site, ADMIN, "POST /nacos/v1/ns/service?serviceName=stock"))
                 .startsWith(OK);
@@ -97,6 +103,27 @@ class WriterQuotaTest extends Sites {
     }
 
     @Test
+    void onlyAnOperatorOfTheWholeServerDrainsFarBeyondTheLimit() throws IOException {
+        Site site = start(Setting.MAX_OVERRIDES, 1);
+        for (int i = 1; i <= 40; i++) {
+            assertThat(send(site, SHOP, request("ephemeral", i))).startsWith(OK);
+        }
+        ScopedSelector host = ScopedSelector.newBuilder()
+                .setScope(DrainScope.newBuilder().setNamespace("public"))
+                .setIp("127.0.0.1")
+                .build();
+        DrainAllRequest drain = DrainAllRequest.newBuilder()
+                .setSelector(InstanceSelector.newBuilder().setScoped(host))
+                .setForce(true)
+                .setTimeoutMs(1)
+                .build();
+
+        assertThatThrownBy(() -> site.as(TEAM).drains().drain(drain))
+                .hasMessageContaining("drained instances of namespace public");
+        assertThat(site.as(ADMIN).drains().drain(drain).getInstances()).isEqualTo(40);
+    }
+
+    @Test
     void storedDataStaysAndCountsAfterARestartWithALowerQuota() throws IOException {
         Site before = start(Setting.MAX_SERVICES, 8);
         assertThat(fill(before, "persistent")).isEqualTo(4);
@@ -115,8 +142,9 @@ class WriterQuotaTest extends Sites {
     private Site start(Setting limit, int value) throws IOException {
         Path users = new UsersText()
                 .token(ADMIN, "admin", "operate *")
+                .token(TEAM, "team", "operate public")
                 .token(SHOP, "shop", "write public shop")
-                .token(OTHER, "other", "write public")
+                .token(OTHER, "other", "write *")
                 .in(folder.resolve("users.json"));
         Site site = site("data", Map.of(Setting.USERS, users, limit, value)).as(ADMIN);
         site.awaitDurableData();
@@ -130,7 +158,7 @@ class WriterQuotaTest extends Sites {
         do {
             response = send(site, SHOP, request(kind, ++sent));
         } while (response.startsWith(OK) && sent < 200);
-        assertThat(response).containsPattern("^HTTP/1.1 (429|503)").contains("principal-share");
+        assertThat(response).containsPattern("^HTTP/1.1 (429|503)").contains("limit of");
         return sent - 1;
     }
 

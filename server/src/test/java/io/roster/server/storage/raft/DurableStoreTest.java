@@ -19,6 +19,7 @@ import io.roster.server.core.command.DurableCommand.RegisterPersistentInstances;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.command.InstanceMatch;
 import io.roster.server.core.command.NamespaceCommand;
+import io.roster.server.core.command.Requester;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Instance;
@@ -30,6 +31,7 @@ import io.roster.server.core.model.TrafficPolicy;
 import io.roster.server.core.report.OverrideView;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Ack;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
@@ -46,6 +48,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -130,6 +133,33 @@ class DurableStoreTest {
                 .isInstanceOfSatisfying(
                         RegistryException.class,
                         rejection -> assertThat(rejection.code()).isEqualTo(RegistryException.Code.INTERNAL));
+    }
+
+    @Test
+    void aSnapshotReplacesTheChargesOfTheFormerState() throws Exception {
+        var unused = commands.drains().execute(drain("a", false, null), Requester.SERVER);
+        log.applyNext();
+        node.settle();
+        DurableState saved = new DurableState(store.configs().contents());
+        saved.services().apply(override(new InstanceOverride(null, 7.0, null)), 1);
+        saved.save(folder.resolve("snapshot"));
+        assertThat(store.budgets().drained().used()).isEqualTo(1);
+        assertThat(store.budgets().overrides().used()).isZero();
+
+        FutureTask<Boolean> loading = new FutureTask<>(() -> {
+            log.applier.join().load(folder.resolve("snapshot"));
+            return true;
+        });
+        Threads.oneEach("log").execute(loading);
+        while (!loading.isDone()) {
+            node.settle();
+        }
+
+        assertThat(loading.get()).isTrue();
+        assertThat(store.budgets().drained().used()).isZero();
+        assertThat(store.budgets().overrides().used()).isEqualTo(1);
+        assertThat(node.registry().budgets().heap().used(Budget.namespace(SERVICE.namespace())))
+                .isEqualTo(saved.services().usage().bytes());
     }
 
     @Test
@@ -254,8 +284,8 @@ class DurableStoreTest {
 
     @Test
     void aDrainThatWasCheckedBeforeAnotherIsRejected() throws Exception {
-        CompletableFuture<?> first = commands.drains().execute(drain("a", false, 0L));
-        CompletableFuture<?> second = commands.drains().execute(drain("b", false, 0L));
+        CompletableFuture<?> first = commands.drains().execute(drain("a", false, 0L), Requester.SERVER);
+        CompletableFuture<?> second = commands.drains().execute(drain("b", false, 0L), Requester.SERVER);
         log.applyNext();
         log.applyNext();
         assertThat(commands.drains().revision())

@@ -5,9 +5,11 @@ package io.roster.server.storage.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.storage.format.NewerVersionException;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +32,7 @@ class FailingLogTest {
 
     @Test
     void failedChangesAreCounted() throws IOException {
-        WaitingCommands commands = new WaitingCommands(log);
+        WaitingCommands commands = new WaitingCommands(log, 1);
         assertThat(refusal(commands)).hasMessageContaining("the disk is full");
         assertThat(commands.failed()).isEqualTo(1);
         log.close();
@@ -45,7 +47,7 @@ class FailingLogTest {
                     throw new NewerVersionException("the log", 2);
                 },
                 ReopeningLog::thread);
-        WaitingCommands commands = new WaitingCommands(newer);
+        WaitingCommands commands = new WaitingCommands(newer, 1);
         for (int i = 0; i < 2; i++) {
             assertThat(refusal(commands))
                     .hasMessageContaining("a newer release of Roster wrote it, so upgrade this server");
@@ -62,7 +64,7 @@ class FailingLogTest {
                     throw new CommandLog.NotUpdatedException("b:1 cannot apply this change");
                 },
                 ReopeningLog::thread);
-        WaitingCommands commands = new WaitingCommands(mixed);
+        WaitingCommands commands = new WaitingCommands(mixed, 1);
         RegistryException refusal = refusal(commands);
         assertThat(refusal.code()).isEqualTo(RegistryException.Code.FAILED_PRECONDITION);
         assertThat(refusal).hasMessage("b:1 cannot apply this change");
@@ -70,8 +72,30 @@ class FailingLogTest {
         mixed.close();
     }
 
+    @Test
+    void aSenderLeavesPlacesAndBytesToTheOthers() throws IOException {
+        CompletableFuture<Boolean> failure = new CompletableFuture<>();
+        ReopeningLog hanging = new ReopeningLog(
+                () -> {
+                    failure.join();
+                    throw new IOException("the disk is full");
+                },
+                ReopeningLog::thread);
+        WaitingCommands commands = new WaitingCommands(hanging, Budget.MOST);
+        int number = 0;
+        assertThat(commands.write("shop", ++number, new byte[CommandLog.MAX_COMMAND_BYTES]))
+                .isNotDone();
+        while (!commands.write("cart", ++number, new byte[0]).isDone()) {
+            assertThat(number).isLessThan(WaitingCommands.MAX_WAITING);
+        }
+
+        assertThat(commands.write("stock", ++number, new byte[100_000])).isNotDone();
+        failure.complete(true);
+        hanging.close();
+    }
+
     private static RegistryException refusal(WaitingCommands commands) {
-        return (RegistryException) commands.write(1, new byte[0])
+        return (RegistryException) commands.write("", 1, new byte[0])
                 .handle((outcome, failure) -> failure)
                 .join();
     }
