@@ -51,8 +51,8 @@ class ArchitectureTest {
             List.of(".cluster.."),
             List.of(".storage.."),
             List.of(".transport..", ".security.."),
-            List.of(".core..", ".client", ".push", ".health..", ".config.."),
-            List.of(".loop", ".files", ".outcome", ".text", ".budget", ".worker", ".shared"));
+            List.of(".core..", ".client", ".push", ".health..", ".config..", ".worker"),
+            List.of(".loop", ".files", ".outcome", ".text", ".budget", ".shared"));
 
     /** The methods with which libraries start to parse or expand bytes. */
     private static final Pattern PARSERS = Pattern.compile(String.join(

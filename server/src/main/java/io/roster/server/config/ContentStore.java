@@ -238,13 +238,13 @@ public final class ContentStore implements AutoCloseable {
      * Runs tasks that read and encode contents of this total size. Small ones run on the caller's thread. Large ones wait for
      * their turn, which bounds their memory; a full queue throws RESOURCE_EXHAUSTED.
      */
-    public Executor executorFor(long bytes) {
-        return isLarge(bytes) ? this::readInTurn : Runnable::run;
+    public Executor executorFor(String caller, long bytes) {
+        return isLarge(bytes) ? task -> readInTurn(caller, task) : Runnable::run;
     }
 
-    private void readInTurn(Runnable task) {
+    private void readInTurn(String caller, Runnable task) {
         try {
-            largeReads.execute(task);
+            largeReads.of(caller).execute(task);
         } catch (RegistryException rejection) {
             throw rejection.retryAfter(RETRY_AFTER_MS);
         }

@@ -2,12 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.worker;
 
+import io.roster.server.core.model.Budget;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -20,8 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bounded queue of tasks that may block, for one {@link Purpose}. Tasks start in order. A task that throws is logged,
- * and the lane goes on. Thread: any; only {@link #finish} blocks.
+ * A bounded queue of tasks that may block, for one {@link Purpose}. A task that throws is logged, and the lane goes on.
+ *
+ * <p>The tasks of one caller start in order, and callers take turns. A caller with a name gets only a share of the
+ * places, and leaves an eighth of the threads to the others. Thread: any; only {@link #finish} blocks.
  */
 public final class Lane implements Executor, AutoCloseable {
 
@@ -35,8 +43,16 @@ public final class Lane implements Executor, AutoCloseable {
 
     // The lock guards all fields below it.
     private final Object lock = new Object();
-    private final Queue<Task> queue = new ArrayDeque<>();
-    private final Set<Thread> running = new HashSet<>();
+
+    /** The tasks that wait or run. */
+    private final Budget places;
+
+    /** The tasks that wait, by caller. The first caller has the next turn. No queue is empty. */
+    private final Map<String, Queue<Task>> queues = new LinkedHashMap<>();
+
+    /** The caller that each thread works for. */
+    private final Map<Thread, String> running = new HashMap<>();
+
     private final Set<LaneTimer> timers = new HashSet<>();
 
     /** The threads that were started for this lane, including those that have not taken a task yet. */
@@ -45,7 +61,7 @@ public final class Lane implements Executor, AutoCloseable {
     private boolean isAccepting = true;
 
     /** @param result fails if the task is dropped; null if the task has no future */
-    private record Task(Runnable work, @Nullable CompletableFuture<?> result, long queuedNs) {}
+    private record Task(String caller, Runnable work, @Nullable CompletableFuture<?> result, long queuedNs) {}
 
     private enum Admission {
         ACCEPTED,
@@ -57,6 +73,8 @@ public final class Lane implements Executor, AutoCloseable {
         this.workers = workers;
         this.purpose = purpose;
         this.stats = stats;
+        this.places = new Budget(
+                purpose.waitingTasks(), (long) purpose.threads() + purpose.maxWaiting(), Budget.MOST, "try again later");
     }
 
     /**
@@ -64,8 +82,13 @@ public final class Lane implements Executor, AutoCloseable {
      * fails if the lane is closed before the task starts.
      */
     public <T extends @Nullable Object> CompletableFuture<T> submit(Callable<T> task) {
+        return submit("", task);
+    }
+
+    /** The same within the share of a caller. An empty name has no share. */
+    public <T extends @Nullable Object> CompletableFuture<T> submit(String caller, Callable<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        Admission admission = add(() -> complete(result, task), result, purpose.maxWaiting());
+        Admission admission = add(caller, () -> complete(result, task), result, true);
         if (admission != Admission.ACCEPTED) {
             result.completeExceptionally(rejection(admission));
         }
@@ -79,7 +102,16 @@ public final class Lane implements Executor, AutoCloseable {
      */
     @Override
     public void execute(Runnable task) {
-        Admission admission = add(task, null, purpose.maxWaiting());
+        execute("", task);
+    }
+
+    /** Runs tasks within the share of a caller. An empty name has no share. */
+    public Executor of(String caller) {
+        return task -> execute(caller, task);
+    }
+
+    private void execute(String caller, Runnable task) {
+        Admission admission = add(caller, task, null, true);
         if (admission != Admission.ACCEPTED) {
             throw rejection(admission);
         }
@@ -87,7 +119,7 @@ public final class Lane implements Executor, AutoCloseable {
 
     /** Runs a task that may be dropped, because the lane is full or closed. */
     public void offer(Runnable task) {
-        Admission unused = add(task, null, purpose.maxWaiting());
+        Admission unused = add("", task, null, true);
     }
 
     /** Runs a task after a delay, even if the lane is full then. The caller must bound the number of its timers. */
@@ -115,7 +147,7 @@ public final class Lane implements Executor, AutoCloseable {
         boolean isInterrupted = false;
         synchronized (lock) {
             stopAccepting();
-            int own = running.contains(Thread.currentThread()) ? 1 : 0;
+            int own = running.containsKey(Thread.currentThread()) ? 1 : 0;
             long leftNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
             while (started > own && leftNs > 0) {
                 try {
@@ -128,7 +160,7 @@ public final class Lane implements Executor, AutoCloseable {
             if (isInterrupted) {
                 Thread.currentThread().interrupt();
             }
-            return started == own && queue.isEmpty();
+            return started == own && queues.isEmpty();
         }
     }
 
@@ -138,10 +170,11 @@ public final class Lane implements Executor, AutoCloseable {
         List<Task> dropped;
         synchronized (lock) {
             stopAccepting();
-            dropped = List.copyOf(queue);
-            queue.clear();
+            dropped = queues.values().stream().flatMap(Queue::stream).toList();
+            queues.clear();
+            dropped.forEach(task -> places.count(task.caller(), -1));
             stats.waiting.add(-dropped.size());
-            running.stream().filter(thread -> thread != Thread.currentThread()).forEach(Thread::interrupt);
+            running.keySet().stream().filter(thread -> thread != Thread.currentThread()).forEach(Thread::interrupt);
         }
         for (Task task : dropped) {
             if (task.result() != null) {
@@ -167,12 +200,12 @@ public final class Lane implements Executor, AutoCloseable {
         }
     }
 
-    private Admission add(Runnable work, @Nullable CompletableFuture<?> result, int maxWaiting) {
+    private Admission add(String caller, Runnable work, @Nullable CompletableFuture<?> result, boolean isLimited) {
         synchronized (lock) {
             if (!isAccepting) {
                 return Admission.CLOSED;
             }
-            if (queue.size() + running.size() - purpose.threads() >= maxWaiting) {
+            if (isLimited && !places.fits(caller, 1)) {
                 stats.rejected.increment();
                 return Admission.FULL;
             }
@@ -181,7 +214,9 @@ public final class Lane implements Executor, AutoCloseable {
                 workers.start(this::work);
                 started++;
             }
-            queue.add(new Task(work, result, System.nanoTime()));
+            queues.computeIfAbsent(caller, first -> new ArrayDeque<>())
+                    .add(new Task(caller, work, result, System.nanoTime()));
+            places.count(caller, 1);
             stats.waiting.increment();
             return Admission.ACCEPTED;
         }
@@ -208,25 +243,46 @@ public final class Lane implements Executor, AutoCloseable {
     private @Nullable Task next() {
         Thread thread = Thread.currentThread();
         synchronized (lock) {
-            if (running.remove(thread)) {
+            String served = running.remove(thread);
+            if (served != null) {
+                places.count(served, -1);
                 stats.running.decrement();
                 stats.finished.increment();
             }
             // An interruption was meant for the task that has ended.
             Thread.interrupted();
-            Task task = queue.poll();
+            Task task = poll();
             if (task == null) {
                 started--;
                 leaveIfEnded();
                 lock.notifyAll();
                 return null;
             }
-            running.add(thread);
+            running.put(thread, task.caller());
             stats.waiting.decrement();
             stats.running.increment();
             stats.waitedNs.add(System.nanoTime() - task.queuedNs());
             return task;
         }
+    }
+
+    /** A task that is left here starts when a thread of its caller is free. */
+    private @Nullable Task poll() {
+        for (String caller : queues.keySet()) {
+            if (caller.isEmpty() || Collections.frequency(running.values(), caller) < threadsPerCaller()) {
+                Queue<Task> queue = Objects.requireNonNull(queues.remove(caller));
+                Task task = queue.remove();
+                if (!queue.isEmpty()) {
+                    queues.put(caller, queue);
+                }
+                return task;
+            }
+        }
+        return null;
+    }
+
+    private int threadsPerCaller() {
+        return (int) Math.ceil(Budget.MOST * purpose.threads());
     }
 
     private static <T extends @Nullable Object> void complete(CompletableFuture<T> result, Callable<T> task) {
@@ -268,7 +324,7 @@ public final class Lane implements Executor, AutoCloseable {
 
         private void handOver() {
             try {
-                Admission unused = add(this::run, null, Integer.MAX_VALUE);
+                Admission unused = add("", this::run, null, false);
             } catch (OutOfMemoryError noThread) {
                 // Otherwise a periodic task would never run again.
                 schedule(RETRY_MS);

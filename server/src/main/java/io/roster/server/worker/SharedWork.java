@@ -4,6 +4,7 @@ package io.roster.server.worker;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
+import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import java.util.HashSet;
@@ -33,7 +34,11 @@ public final class SharedWork<K, V> {
             MultimapBuilder.linkedHashKeys().arrayListValues().build();
     private final Set<K> running = new HashSet<>();
 
-    private record Call<V, R>(Function<V, R> response, CompletableFuture<R> done) {
+    // What waits, by caller. A key counts for its first call.
+    private final Budget calls = new Budget("searches", MAX_WAITING_CALLS, Budget.MOST, "try again later");
+    private final Budget keys = new Budget("searches", MAX_WAITING_KEYS, Budget.MOST, "try again later");
+
+    private record Call<V, R>(String caller, Function<V, R> response, CompletableFuture<R> done) {
         void complete(V shared) {
             try {
                 done.complete(response.apply(shared));
@@ -52,17 +57,20 @@ public final class SharedWork<K, V> {
     /**
      * Fails with the computation, or with RESOURCE_EXHAUSTED if too many calls wait.
      *
+     * @param caller gets a share of the places; an empty name has none
      * @param response runs in the lane, and takes from the shared result what this call may see
      */
-    public <R> CompletableFuture<R> call(K key, Function<V, R> response) {
-        Call<V, R> call = new Call<>(response, new CompletableFuture<>());
+    public <R> CompletableFuture<R> call(String caller, K key, Function<V, R> response) {
+        Call<V, R> call = new Call<>(caller, response, new CompletableFuture<>());
         synchronized (this) {
-            if (waiting.size() == MAX_WAITING_CALLS
-                    || (waiting.keySet().size() == MAX_WAITING_KEYS && !waiting.containsKey(key))) {
+            int newKeys = waiting.containsKey(key) ? 0 : 1;
+            if (!calls.fits(caller, 1) || !keys.fits(caller, newKeys)) {
                 return CompletableFuture.failedFuture(
                         RegistryException.exhausted("searches", waiting.size(), ErrorText.TRY_LATER.of()));
             }
             waiting.put(key, call);
+            calls.count(caller, 1);
+            keys.count(caller, newKeys);
         }
         startNext();
         return call.done();
@@ -70,7 +78,7 @@ public final class SharedWork<K, V> {
 
     private void startNext() {
         K key;
-        List<Call<V, ?>> calls;
+        List<Call<V, ?>> joined;
         synchronized (this) {
             Optional<K> next = waiting.keySet().stream()
                     .filter(each -> !running.contains(each))
@@ -79,15 +87,17 @@ public final class SharedWork<K, V> {
                 return;
             }
             key = next.get();
-            calls = waiting.removeAll(key);
+            joined = waiting.removeAll(key);
+            joined.forEach(each -> calls.count(each.caller(), -1));
+            keys.count(joined.get(0).caller(), -1);
             running.add(key);
         }
         var unused = CompletableFuture.completedFuture(key)
                 .thenComposeAsync(work, lane)
-                .thenAcceptAsync(shared -> calls.forEach(each -> each.complete(shared)), lane)
+                .thenAcceptAsync(shared -> joined.forEach(each -> each.complete(shared)), lane)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        calls.forEach(each -> each.done().completeExceptionally(failure));
+                        joined.forEach(each -> each.done().completeExceptionally(failure));
                     }
                     synchronized (this) {
                         running.remove(key);

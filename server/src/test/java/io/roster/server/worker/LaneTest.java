@@ -164,6 +164,35 @@ class LaneTest {
         assertThat(runs).hasValue(0);
     }
 
+    @Test
+    void aCallerLeavesPlacesAndAThreadToTheOthers() throws Exception {
+        Lane lane = open(8, 100);
+        List<CompletableFuture<Boolean>> calls = IntStream.range(0, 108)
+                .mapToObj(i -> lane.submit("shop", () -> release.await(TIMEOUT_S, SECONDS)))
+                .toList();
+
+        assertThat(calls).filteredOn(CompletableFuture::isDone).hasSize(14);
+        assertThat(lane.submit("cart", release::getCount).get(TIMEOUT_S / 2, SECONDS))
+                .isEqualTo(1);
+        release.countDown();
+        assertThat(lane.finish(SECONDS.toMillis(TIMEOUT_S))).isTrue();
+        assertThat(calls.subList(0, 94)).allMatch(CompletableFuture::join);
+    }
+
+    @Test
+    void callersTakeTurns() throws InterruptedException {
+        Lane lane = open(1, 100);
+        List<String> order = new ArrayList<>();
+        var unused = occupy(lane);
+        for (String caller : List.of("shop", "shop", "shop", "cart")) {
+            lane.of(caller).execute(() -> order.add(caller));
+        }
+        release.countDown();
+
+        assertThat(lane.finish(SECONDS.toMillis(TIMEOUT_S))).isTrue();
+        assertThat(order).containsExactly("shop", "cart", "shop", "shop");
+    }
+
     private Lane open(int threads, int maxWaiting) {
         return workers.open(new Purpose("search", "searches", threads, maxWaiting));
     }

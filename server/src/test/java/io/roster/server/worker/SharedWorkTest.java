@@ -32,9 +32,9 @@ class SharedWorkTest {
 
     @Test
     void callsShareAComputationThatStartsAfterThem() throws InterruptedException {
-        CompletableFuture<String> first = shared.call(1, value -> value);
+        CompletableFuture<String> first = shared.call("", 1, value -> value);
         List<CompletableFuture<String>> later = IntStream.range(0, 32)
-                .mapToObj(user -> shared.call(1, value -> value + user))
+                .mapToObj(user -> shared.call("", 1, value -> value + user))
                 .toList();
 
         started.take().complete("old");
@@ -49,9 +49,9 @@ class SharedWorkTest {
 
     @Test
     void aFailureEndsOnlyItsOwnCalls() throws InterruptedException {
-        CompletableFuture<String> failed = shared.call(1, value -> value);
-        CompletableFuture<Integer> unreadable = shared.call(1, Integer::valueOf);
-        CompletableFuture<String> good = shared.call(1, value -> value);
+        CompletableFuture<String> failed = shared.call("", 1, value -> value);
+        CompletableFuture<Integer> unreadable = shared.call("", 1, Integer::valueOf);
+        CompletableFuture<String> good = shared.call("", 1, value -> value);
 
         started.take().completeExceptionally(new IllegalStateException());
         started.take().complete("text");
@@ -62,10 +62,20 @@ class SharedWorkTest {
     }
 
     @Test
+    void aCallerLeavesKeysToTheOthers() {
+        List<CompletableFuture<String>> calls = IntStream.range(0, 2 * SharedWork.MAX_WAITING_KEYS)
+                .mapToObj(key -> shared.call("shop", key, value -> value))
+                .toList();
+
+        assertThat(calls.get(calls.size() - 1)).isCompletedExceptionally();
+        assertThat(shared.call("cart", -1, value -> value)).isNotDone();
+    }
+
+    @Test
     void onlyAFewComputationsRunAndTheQueueIsBounded() {
         List<CompletableFuture<String>> calls = IntStream.rangeClosed(
                         0, SharedWork.MAX_RUNNING + SharedWork.MAX_WAITING_KEYS)
-                .mapToObj(key -> shared.call(key, value -> value))
+                .mapToObj(key -> shared.call("", key, value -> value))
                 .toList();
 
         assertThat(lane.submit(started::size).join()).isEqualTo(SharedWork.MAX_RUNNING);

@@ -7,13 +7,10 @@ import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
-import io.roster.server.outcome.RegistryException;
-import io.roster.server.text.ErrorText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -22,8 +19,6 @@ import java.util.function.LongSupplier;
 public final class Propagation {
 
     /** Each wait looks at the subscriptions of its service several times a second. */
-    private static final int MAX_WAITS = 100;
-
     /** How often it is checked whether a revision was published or a lost subscriber has returned. */
     private static final long CHECK_MS = 20;
 
@@ -40,7 +35,6 @@ public final class Propagation {
     private final Fanouts fanouts;
     private final ReturningSubscribers returning;
     private final EventLoop loop;
-    private final AtomicInteger waits = new AtomicInteger();
 
     private final List<Function<ServiceSnapshot, PollingDelay>> pollers = new CopyOnWriteArrayList<>();
     private final List<Function<ServiceName, CacheExpiry>> caches = new CopyOnWriteArrayList<>();
@@ -91,26 +85,20 @@ public final class Propagation {
     }
 
     /**
-     * Waits until all subscribers have a revision of a service, or a later one.
+     * Waits until all subscribers have a revision of a service, or a later one. The caller limits its waits.
      *
      * @param timeoutMs when the report is made at the latest
-     * @throws RegistryException RESOURCE_EXHAUSTED if there are too many such waits
      */
     public CompletableFuture<SubscriberReport> await(ServiceName service, long revision, long timeoutMs) {
-        if (waits.incrementAndGet() > MAX_WAITS) {
-            waits.decrementAndGet();
-            throw RegistryException.exhausted("waits for subscribers", MAX_WAITS, ErrorText.TRY_LATER.of());
-        }
-        return awaitUnlimited(service, revision, timeoutMs, /* skipsSilent= */ false)
-                .whenComplete((done, failure) -> waits.decrementAndGet());
+        return await(service, revision, timeoutMs, /* skipsSilent= */ false);
     }
 
     /**
-     * The same for a caller that limits its waits itself. Subscribers in namespaces that inherit the list count, too.
+     * The same, optionally without silent subscribers. Those in namespaces that inherit the list count, too.
      *
      * @param skipsSilent whether subscribers that have been silent for a whole wait count as behind without another one
      */
-    public CompletableFuture<SubscriberReport> awaitUnlimited(
+    public CompletableFuture<SubscriberReport> await(
             ServiceName service, long revision, long timeoutMs, boolean skipsSilent) {
         return includingReturning(service, timeoutMs, leftMs -> awaitKnown(service, revision, leftMs, skipsSilent));
     }
@@ -168,7 +156,7 @@ public final class Propagation {
     /** Completes with whether the subscribers have the present list in time; at once if none of them confirms lists. */
     public CompletableFuture<Boolean> awaitConfirmations(ServiceName service, long timeoutMs) {
         return needsConfirmation(service)
-                ? awaitUnlimited(service, registry.snapshot(service).revision(), timeoutMs, /* skipsSilent= */ true)
+                ? await(service, registry.snapshot(service).revision(), timeoutMs, /* skipsSilent= */ true)
                         .thenApply(SubscriberReport::isComplete)
                 : CompletableFuture.completedFuture(true);
     }

@@ -16,8 +16,8 @@ import io.roster.server.transport.grpc.CallerAttributes;
 import io.roster.server.transport.grpc.GrpcErrors;
 import io.roster.server.transport.grpc.GrpcServiceBuilder;
 import io.roster.server.transport.grpc.OutboundMarshaller;
+import io.roster.server.worker.Lane;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,18 +60,18 @@ public final class UnaryMethods {
         later(method, (request, caller) -> body.apply(request, caller).thenApply(done -> empty));
     }
 
-    /** Adds a call that takes long: it does not run on the event loop that has received it. */
+    /** Adds a call that takes long: it runs in a lane, within its caller's share. */
     public <Q, R> void slow(
-            MethodDescriptor<Q, R> method, Executor threads, BiFunction<Q, Caller, CompletableFuture<R>> body) {
+            MethodDescriptor<Q, R> method, Lane lane, BiFunction<Q, Caller, CompletableFuture<R>> body) {
         later(
                 method,
                 (request, caller) -> CompletableFuture.completedFuture(request)
-                        .thenComposeAsync(same -> body.apply(same, caller), threads));
+                        .thenComposeAsync(same -> body.apply(same, caller), lane.of(caller.budgetName())));
     }
 
     /** Adds a call that waits for other threads or servers. */
-    public <Q, R> void waiting(MethodDescriptor<Q, R> method, Executor threads, BiFunction<Q, Caller, R> body) {
-        slow(method, threads, (request, caller) -> CompletableFuture.completedFuture(body.apply(request, caller)));
+    public <Q, R> void waiting(MethodDescriptor<Q, R> method, Lane lane, BiFunction<Q, Caller, R> body) {
+        slow(method, lane, (request, caller) -> CompletableFuture.completedFuture(body.apply(request, caller)));
     }
 
     /** Adds a call whose response comes later. */

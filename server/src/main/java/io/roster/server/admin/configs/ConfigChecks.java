@@ -13,6 +13,7 @@ import io.roster.server.config.ConfigKey;
 import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
+import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.format.AttributeFields;
@@ -25,7 +26,6 @@ import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +39,14 @@ public final class ConfigChecks {
 
     /** The most bytes that wait. Each request is in memory with its text and its bytes until the check is done. */
     private static final long MAX_WAITING_BYTES = Math.max(
-            ConfigRules.MAX_CONTENT_BYTES,
+            (long) (ConfigRules.MAX_CONTENT_BYTES / Budget.MOST) + 1,
             Math.min(100 << 20, Runtime.getRuntime().maxMemory() / 16));
 
     private final ConfigStore store;
     private final Function<Caller, List<String>> namespaces;
     private final Lane parser;
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final Budget waitingBytes = new Budget(
+            "bytes that wait for a check", MAX_WAITING_BYTES, Budget.MOST, ErrorText.TRY_LATER_OR_UNCHECKED.of().toString());
 
     /** An accepted content, the attributes and the condition to store it with, and the check for the response. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -68,7 +69,7 @@ public final class ConfigChecks {
         List<Sentence> warnings = namespaceWarnings(caller, key.namespace());
         CompletableFuture<ConfigCheck.Result> checked = request.getForce() && !request.getCheckOnly()
                 ? CompletableFuture.completedFuture(check.skip())
-                : run(check, content.length);
+                : run(caller.budgetName(), check, content.length);
         return checked.thenCompose(result -> {
             ConfigAttributes.Patch stored =
                     result.orReject("content", key.dataId()).attributes();
@@ -126,19 +127,17 @@ public final class ConfigChecks {
         return entry == null ? null : entry.current();
     }
 
-    private CompletableFuture<ConfigCheck.Result> run(ConfigCheck check, int bytes) {
+    private CompletableFuture<ConfigCheck.Result> run(String account, ConfigCheck check, int bytes) {
         if (!check.hasSyntax()) {
             return CompletableFuture.completedFuture(check.run());
         }
+        Budget.Reservation held = waitingBytes.reservation(account);
         try {
-            if (waitingBytes.addAndGet(bytes) > MAX_WAITING_BYTES) {
-                throw RegistryException.exhausted(
-                        "bytes that wait for a check", MAX_WAITING_BYTES, ErrorText.TRY_LATER_OR_UNCHECKED.of());
-            }
-            return CompletableFuture.supplyAsync(check::run, parser)
-                    .whenComplete((result, failure) -> waitingBytes.addAndGet(-bytes));
+            held.add(bytes);
+            return CompletableFuture.supplyAsync(check::run, parser.of(account))
+                    .whenComplete((result, failure) -> held.end());
         } catch (RegistryException full) {
-            waitingBytes.addAndGet(-bytes);
+            held.end();
             if (check.rejectsSyntaxErrors()) {
                 throw full;
             }

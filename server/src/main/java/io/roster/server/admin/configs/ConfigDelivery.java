@@ -195,17 +195,17 @@ public final class ConfigDelivery {
             return needsGrant(wanted)
                     .thenCompose(isDenied -> isDenied
                             ? CompletableFuture.failedFuture(deny(caller, action, stored))
-                            : readStored(version));
+                            : readStored(caller, version));
         }
         if (wanted.md5().equals(decrypted.md5(stored, version))) {
-            return readStored(version);
+            return readStored(caller, version);
         }
         contentReads.countRead();
-        return decryptions.submit(() -> decrypt(caller, action, stored, version));
+        return decryptions.submit(caller.budgetName(), () -> decrypt(caller, action, stored, version));
     }
 
-    private CompletableFuture<DeliveredContent> readStored(ConfigVersion version) {
-        return contentReads.content(version).thenApply(bytes -> DeliveredContent.stored(version, bytes));
+    private CompletableFuture<DeliveredContent> readStored(Caller caller, ConfigVersion version) {
+        return contentReads.content(caller, version).thenApply(bytes -> DeliveredContent.stored(version, bytes));
     }
 
     private RegistryException deny(Caller caller, String action, ConfigKey stored) {
@@ -218,7 +218,8 @@ public final class ConfigDelivery {
 
     /** The same for a response that does not copy the content on the heap. A large one is read in its turn. */
     public CompletableFuture<DeliveredContent> readInTurn(Caller caller, ResolvedConfig wanted, String action) {
-        return contentReads.inTurnIfLarge(Objects.requireNonNull(wanted.version()), () -> read(caller, wanted, action));
+        return contentReads.inTurnIfLarge(
+                caller, Objects.requireNonNull(wanted.version()), () -> read(caller, wanted, action));
     }
 
     /**
@@ -238,7 +239,7 @@ public final class ConfigDelivery {
         }
         CompletableFuture<DeliveredContent> content = new CompletableFuture<>();
         respond.accept(content);
-        var unused = contentReads.inTurn(version, () -> read(caller, wanted, action), content);
+        var unused = contentReads.inTurn(caller, version, () -> read(caller, wanted, action), content);
     }
 
     private DeliveredContent decrypt(Caller caller, String action, ConfigKey stored, ConfigVersion version) {

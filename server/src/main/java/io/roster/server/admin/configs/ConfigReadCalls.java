@@ -89,16 +89,16 @@ public record ConfigReadCalls(
                 : CompletableFuture.completedFuture(false);
         // A caller that was revoked meanwhile has no grants, and must not get the ciphertext.
         permissions.authorize(caller, Role.READ, key, GET);
-        return denial.thenCompose(isDenied -> readStored(request, key, wanted, decrypts)
+        return denial.thenCompose(isDenied -> readStored(caller, request, key, wanted, decrypts)
                 .thenApply(stored ->
                         stored.toBuilder().setLacksSecretsGrant(isDenied).build()));
     }
 
     private CompletableFuture<Configuration> readStored(
-            GetConfigRequest request, ConfigKey key, ResolvedConfig wanted, boolean decrypts) {
+            Caller caller, GetConfigRequest request, ConfigKey key, ResolvedConfig wanted, boolean decrypts) {
         ConfigVersion version = Objects.requireNonNull(wanted.version());
         String source = Objects.requireNonNull(wanted.entry()).key().namespace();
-        return contentReads.contentInTurn(version).thenApply(content -> {
+        return contentReads.contentInTurn(caller, version).thenApply(content -> {
             if (decrypts && SecretChecks.hasSealedValue(content)) {
                 throw RegistryException.precondition("revision " + version.revision()
                         + " is not decrypted, because only versions that clients currently get can be decrypted");
@@ -180,7 +180,7 @@ public record ConfigReadCalls(
         if (!request.getFindPrevious()) {
             return CompletableFuture.completedFuture(response.build());
         }
-        return searches.submit(() -> {
+        return searches.submit(caller.budgetName(), () -> {
             long previous = entry == null ? 0 : new PreviousVersion(contentReads).revision(entry);
             return response.setPreviousRevision(previous).build();
         });

@@ -120,7 +120,7 @@ public final class ConfigTransfers {
                 .map(this::item)
                 .iterator();
         List<String> names = Lists.transform(entries, entry -> entry.key().toString());
-        return exports.submit(() -> {
+        return exports.submit(caller.budgetName(), () -> {
             try {
                 byte[] archive = ConfigArchive.write(items, isVersion1, MAX_ARCHIVE_BYTES);
                 audit.exported(caller, action, names, AuditLog.outcome(null));
@@ -151,7 +151,7 @@ public final class ConfigTransfers {
      *
      * @throws RegistryException with INVALID_ARGUMENT if they are too long together
      */
-    public CompletableFuture<List<ConfigArchive.Item>> items(List<ConfigEntry> entries) {
+    public CompletableFuture<List<ConfigArchive.Item>> items(Caller caller, List<ConfigEntry> entries) {
         List<CompletableFuture<ConfigArchive.Item>> items = new ArrayList<>();
         long bytes = 0;
         for (ConfigEntry entry : entries) {
@@ -164,7 +164,7 @@ public final class ConfigTransfers {
                             "more than " + ConfigRules.MAX_CONTENT_BYTES + " bytes together",
                             "fewer at a time");
                 }
-                items.add(contentReads.content(current).thenApply(content -> item(entry, current, content)));
+                items.add(contentReads.content(caller, current).thenApply(content -> item(entry, current, content)));
             }
         }
         return Futures.all(items);

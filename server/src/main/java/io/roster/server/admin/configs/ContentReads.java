@@ -7,6 +7,7 @@ import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentStore;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.outcome.RegistryException;
+import io.roster.server.security.principal.Caller;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -34,15 +35,17 @@ public final class ContentReads {
     }
 
     /** The content of a version. Fails with INTERNAL if its file is damaged. */
-    public CompletableFuture<byte[]> content(ConfigVersion version) {
+    public CompletableFuture<byte[]> content(Caller caller, ConfigVersion version) {
         countRead();
         byte[] cached = store.configs().contents().cached(version.digest());
-        return cached != null ? CompletableFuture.completedFuture(cached) : disk.submit(() -> read(version));
+        return cached != null
+                ? CompletableFuture.completedFuture(cached)
+                : disk.submit(caller.budgetName(), () -> read(version));
     }
 
     /** The same for a response that does not copy it on the heap. A large one is read in its turn. */
-    public CompletableFuture<byte[]> contentInTurn(ConfigVersion version) {
-        return inTurnIfLarge(version, () -> content(version));
+    public CompletableFuture<byte[]> contentInTurn(Caller caller, ConfigVersion version) {
+        return inTurnIfLarge(caller, version, () -> content(caller, version));
     }
 
     /**
@@ -69,16 +72,17 @@ public final class ContentReads {
         reads.increment();
     }
 
-    <T> CompletableFuture<T> inTurnIfLarge(ConfigVersion version, Supplier<CompletableFuture<T>> source) {
+    <T> CompletableFuture<T> inTurnIfLarge(
+            Caller caller, ConfigVersion version, Supplier<CompletableFuture<T>> source) {
         return ContentStore.isLarge(version.digest().length())
-                ? inTurn(version, source, new CompletableFuture<>())
+                ? inTurn(caller, version, source, new CompletableFuture<>())
                 : source.get();
     }
 
     <T> CompletableFuture<T> inTurn(
-            ConfigVersion version, Supplier<CompletableFuture<T>> source, CompletableFuture<T> content) {
+            Caller caller, ConfigVersion version, Supplier<CompletableFuture<T>> source, CompletableFuture<T> content) {
         return content.completeAsync(
                 () -> source.get().join(),
-                store.configs().contents().executorFor(version.digest().length()));
+                store.configs().contents().executorFor(caller.budgetName(), version.digest().length()));
     }
 }

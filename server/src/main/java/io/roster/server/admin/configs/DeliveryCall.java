@@ -54,6 +54,6 @@ public record DeliveryCall(
                                     .find(summary.named())
                                     .thenApply(found -> summary.withNames(counts, found.only(access.readable(caller))));
                         },
-                        searches);
+                        searches.of(caller.budgetName()));
     }
 }

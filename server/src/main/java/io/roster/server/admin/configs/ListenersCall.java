@@ -60,6 +60,7 @@ public record ListenersCall(
                 .limit(MAX_NAMESPACES)
                 .toList();
         return shared.call(
+                caller.budgetName(),
                 key,
                 found -> response(
                                 key, rule, found.listeners(), found.instances().only(access.readable(caller)))

@@ -102,7 +102,7 @@ public final class OutdatedClients {
         CompletableFuture<Answers<OutdatedListeners>> answers = isWholeCluster
                 ? question.askAll(request)
                 : question.askHere(request).thenApply(Answers.<OutdatedListeners>none()::withOwn);
-        return answers.thenComposeAsync(found -> list(caller, found), lane);
+        return answers.thenComposeAsync(found -> list(caller, found), lane.of(caller.budgetName()));
     }
 
     /** The same for a configuration whose rollout has ended, with the clients that reject it or have yet to report. */
@@ -110,7 +110,7 @@ public final class OutdatedClients {
         var request = OutdatedListenersRequest.newBuilder()
                 .setEndedRollout(ConfigMapper.stored(key))
                 .build();
-        return question.askAll(request).thenComposeAsync(found -> list(caller, found), lane);
+        return question.askAll(request).thenComposeAsync(found -> list(caller, found), lane.of(caller.budgetName()));
     }
 
     private CompletableFuture<OutdatedClientList> list(Caller caller, Answers<OutdatedListeners> answers) {

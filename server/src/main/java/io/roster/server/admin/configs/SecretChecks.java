@@ -17,6 +17,7 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.secret.SealedValues;
 import io.roster.server.config.secret.SecretKeys;
+import io.roster.server.core.model.Budget;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
@@ -29,7 +30,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +54,8 @@ public final class SecretChecks {
     private final ConfigDelivery delivery;
     private final KeysOfMembers keysOfMembers;
     private final Lane lane;
-    private final Semaphore freeBytes = new Semaphore(MAX_WAITING_BYTES);
+    private final Budget waitingBytes =
+            new Budget("bytes that wait for a check", MAX_WAITING_BYTES, Budget.MOST, "try again later");
 
     public SecretChecks(
             ConfigStore store,
@@ -108,14 +109,16 @@ public final class SecretChecks {
             return CompletableFuture.completedFuture(command);
         }
         int bytes = contents(command).mapToInt(content -> content.length).sum();
-        if (!freeBytes.tryAcquire(bytes)) {
-            return CompletableFuture.failedFuture(RegistryException.exhausted(
-                    "bytes that wait for a check", MAX_WAITING_BYTES, ErrorText.TRY_LATER.of()));
+        Budget.Reservation held = waitingBytes.reservation(caller.budgetName());
+        try {
+            held.add(bytes);
+        } catch (RegistryException full) {
+            return CompletableFuture.failedFuture(full);
         }
         Set<String> keyIds = new TreeSet<>();
-        return lane.submit(() -> Work.run(() -> checkNow(caller, command, keyIds)))
+        return lane.submit(caller.budgetName(), () -> Work.run(() -> checkNow(caller, command, keyIds)))
                 .thenCompose(checked -> checkMembers(keyIds).thenApply(passed -> checked))
-                .whenComplete((checked, failure) -> freeBytes.release(bytes));
+                .whenComplete((checked, failure) -> held.end());
     }
 
     private boolean needsCheck(Caller caller, ConfigCommand command) {

@@ -3,6 +3,7 @@
 package io.roster.server.admin.drain;
 
 import io.roster.server.cluster.member.Members;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
@@ -11,8 +12,8 @@ import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.Outcome;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.push.Propagation;
+import io.roster.server.security.principal.Caller;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Deregistrations {
 
-    /** Further deregistrations are answered at once. */
+    /** Further deregistrations are answered at once, as are those beyond the share of their account. */
     private static final int MAX_WAITING = 10_000;
 
     private final ConfirmationRounds rounds;
@@ -37,7 +38,7 @@ public final class Deregistrations {
     private final long waitMs;
     private final LongAdder confirmed = new LongAdder();
     private final LongAdder unconfirmed = new LongAdder();
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final Budget waiting;
 
     /**
      * What a deregistration responds with.
@@ -51,6 +52,8 @@ public final class Deregistrations {
         this.members = members;
         this.loop = registry.shards().get(0).loop();
         this.waitMs = registry.traffic().deregistrationWaitMs();
+        this.waiting = new Budget(
+                "waiting deregistrations", MAX_WAITING, registry.limits().memory().share(), "try again later");
         this.rounds = new ConfirmationRounds(propagation, members, loop, waitMs);
     }
 
@@ -63,15 +66,16 @@ public final class Deregistrations {
      * @param again removes only replicas, because a registration with this member is later than the request
      */
     public CompletableFuture<Result> complete(
-            CompletableFuture<Removal> first, Supplier<CompletableFuture<Removal>> again) {
+            Caller caller, CompletableFuture<Removal> first, Supplier<CompletableFuture<Removal>> again) {
         return first.thenCompose(removal -> {
             if (waitMs == 0 || removal.isFinal()) {
                 return CompletableFuture.completedFuture(new Result(removal.outcome(), true));
             }
             if (isStandalone()) {
-                return confirm(removal, this::awaitUncounted).whenComplete((result, failure) -> count(result));
+                return confirm(removal, service -> awaitUncounted(caller, service))
+                        .whenComplete((result, failure) -> count(result));
             }
-            return withinWait(deadline -> completeInCluster(removal, again, deadline))
+            return withinWait(caller, deadline -> completeInCluster(removal, again, deadline))
                     .whenComplete((result, failure) -> count(result));
         });
     }
@@ -116,9 +120,9 @@ public final class Deregistrations {
     }
 
     /** An acknowledgement that waits for the subscribers, for a protocol that cannot report the result of that wait. */
-    public <T extends @Nullable Object> Ack<T> confirming(ServiceName service, Ack<T> answer) {
+    public <T extends @Nullable Object> Ack<T> confirming(Caller caller, ServiceName service, Ack<T> answer) {
         return outcome -> {
-            var unused = await(service, outcome).thenRun(() -> answer.doneSafely(outcome));
+            var unused = await(caller, service, outcome).thenRun(() -> answer.doneSafely(outcome));
         };
     }
 
@@ -126,29 +130,29 @@ public final class Deregistrations {
      * Completes with false if the subscribers were waited for in vain. They are also waited for if the instance was already
      * gone, because a client repeats its deregistration when its connection breaks during the wait.
      */
-    public CompletableFuture<Boolean> await(ServiceName service, Outcome<?> outcome) {
+    public CompletableFuture<Boolean> await(Caller caller, ServiceName service, Outcome<?> outcome) {
         if (outcome.isApplied()) {
-            return await(service);
+            return await(caller, service);
         }
         return waitMs > 0 && outcome.isRefusedWith(RegistryException.Code.NOT_FOUND)
-                ? awaitUncounted(service)
+                ? awaitUncounted(caller, service)
                 : CompletableFuture.completedFuture(true);
     }
 
     /** Completes with whether all subscribers have confirmed the present list in time. */
-    public CompletableFuture<Boolean> await(ServiceName service) {
+    public CompletableFuture<Boolean> await(Caller caller, ServiceName service) {
         if (waitMs == 0) {
             return CompletableFuture.completedFuture(true);
         }
-        return awaitUncounted(service)
+        return awaitUncounted(caller, service)
                 .whenComplete((isConfirmed, failure) -> (isConfirmed ? confirmed : unconfirmed).increment());
     }
 
-    private CompletableFuture<Boolean> awaitUncounted(ServiceName service) {
+    private CompletableFuture<Boolean> awaitUncounted(Caller caller, ServiceName service) {
         if (isStandalone() && !propagation.needsConfirmation(service)) {
             return CompletableFuture.completedFuture(true);
         }
-        return withinWait(deadline -> awaitRound(service, deadline));
+        return withinWait(caller, deadline -> awaitRound(service, deadline));
     }
 
     private boolean isStandalone() {
@@ -160,16 +164,19 @@ public final class Deregistrations {
     }
 
     /** Starts work with a deadline, which completes with false when the wait is over. */
-    private <T> CompletableFuture<T> withinWait(Function<CompletableFuture<Boolean>, CompletableFuture<T>> work) {
-        if (waiting.incrementAndGet() > MAX_WAITING) {
-            waiting.decrementAndGet();
+    private <T> CompletableFuture<T> withinWait(
+            Caller caller, Function<CompletableFuture<Boolean>, CompletableFuture<T>> work) {
+        String account = caller.budgetName();
+        try {
+            waiting.reserve(account, 1);
+        } catch (RegistryException full) {
             return work.apply(CompletableFuture.completedFuture(false));
         }
         CompletableFuture<Boolean> deadline = new CompletableFuture<>();
         EventLoop.Timer timer = loop.after(waitMs, () -> deadline.complete(false));
-        return work.apply(deadline).whenComplete((result, failure) -> {
+        return CompletableFuture.completedFuture(deadline).thenCompose(work).whenComplete((result, failure) -> {
             timer.cancel();
-            waiting.decrementAndGet();
+            waiting.count(account, -1);
         });
     }
 

@@ -163,7 +163,7 @@ public final class DrainCalls {
                     DurableDrains.Entry entry = drains.entry(
                             one.service(), storedKey(one, one.selected().get(0)));
                     return propagation
-                            .await(caller, one.service(), 0, timeoutMs)
+                            .awaitDrain(caller, one.service(), timeoutMs)
                             .thenCompose(report -> polls.finish(selection, Map.of(one.service(), report)))
                             .thenApply(reports -> Iterables.getOnlyElement(reports.values()))
                             .thenCombine(
@@ -195,6 +195,7 @@ public final class DrainCalls {
                             one -> start(caller, selection, List.of(one), null).thenApply(done -> one));
         }
         return drainLane.submit(
+                caller.budgetName(),
                 () -> startIfSafe(caller, selection, all -> all.get(0).checkLeaves(minHealthy))
                         .services()
                         .get(0));
@@ -266,7 +267,7 @@ public final class DrainCalls {
         Map<ServiceName, Propagation> pushed = DrainEffects.forEach(
                 Lists.transform(found.services(), Forecast::service),
                 service ->
-                        propagation.await(caller, service, 0, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs())));
+                        propagation.awaitDrainInLane(service, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs())));
         Map<ServiceName, Propagation> reports = polls.finish(selection, pushed).join();
         Propagation polling = PollingWait.longest(reports.values());
         Map<ServiceName, ServiceEffect.Builder> effects = impact.of(found.services());

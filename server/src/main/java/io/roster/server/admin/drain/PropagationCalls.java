@@ -9,6 +9,7 @@ import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.cluster.member.Members;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.state.Registry;
@@ -33,11 +34,14 @@ public final class PropagationCalls {
     /** How long clients have to confirm a list if the caller does not want to wait. */
     private static final long CONFIRMATION_MS = 300;
 
+    private static final int MAX_WAITS = 100;
+
     private final AccessControl access;
     private final Registry registry;
     private final NativeDecoder decoder;
     private final Members members;
     private final io.roster.server.push.Propagation propagation;
+    private final Budget waits;
 
     public PropagationCalls(
             AccessControl access,
@@ -50,6 +54,8 @@ public final class PropagationCalls {
         this.decoder = decoder;
         this.members = members;
         this.propagation = propagation;
+        this.waits = new Budget(
+                "waits for subscribers", MAX_WAITS, registry.limits().memory().share(), "try again later");
     }
 
     public void addTo(UnaryMethods methods) {
@@ -57,7 +63,8 @@ public final class PropagationCalls {
         methods.later(OperatorGrpc.getGetPropagationMethod(), (request, caller) -> {
             ServiceName service = decoder.service(request.getService());
             access.authorize(caller, Role.OPERATE, service, "GetPropagation");
-            return await(service, registry.snapshot(service).revision(), CONFIRMATION_MS);
+            waits.reserve(caller.budgetName(), 1);
+            return awaitInPlace(caller, service, 0, CONFIRMATION_MS);
         });
         methods.later(OperatorGrpc.getWaitForPropagationMethod(), (request, caller) -> {
             ServiceName service = decoder.service(request.getService());
@@ -71,7 +78,9 @@ public final class PropagationCalls {
             }
             long timeoutMs = timeoutMs(request.getTimeoutMs(), DEFAULT_TIMEOUT_MS);
             PollingWait polls = new PollingWait(registry, registry.nowMs() + timeoutMs);
-            return await(caller, service, request.getRevision(), timeoutMs).thenCompose(polls::finish);
+            access.authorize(caller, Role.OPERATE, service, "WaitForPropagation");
+            waits.reserve(caller.budgetName(), 1);
+            return awaitInPlace(caller, service, request.getRevision(), timeoutMs).thenCompose(polls::finish);
         });
     }
 
@@ -83,15 +92,34 @@ public final class PropagationCalls {
         return requested == 0 ? defaultMs : requested;
     }
 
+    /** Waits for a drain that is stored. If its caller has too many waits, the report is incomplete and says so. */
+    CompletableFuture<Propagation> awaitDrain(Caller caller, ServiceName service, long timeoutMs) {
+        try {
+            waits.reserve(caller.budgetName(), 1);
+        } catch (RegistryException full) {
+            SubscriberReport unknown =
+                    SubscriberReport.unknown("too many calls wait for subscribers, so this one did not wait");
+            return CompletableFuture.completedFuture(message(registry.snapshot(service), unknown, PollingDelay.NONE));
+        }
+        return awaitInPlace(caller, service, 0, timeoutMs);
+    }
+
+    /** The same for a drain whose lane limits the number of waits. */
+    CompletableFuture<Propagation> awaitDrainInLane(ServiceName service, long timeoutMs) {
+        return await(service, registry.snapshot(service).revision(), timeoutMs);
+    }
+
     /**
-     * Waits until every subscriber has a revision, or a later one.
+     * Waits until every subscriber has a revision, or a later one. Then it frees the caller's place.
      *
      * @param revision a revision of this server; 0 for the present one
      * @param timeoutMs when the report is made at the latest
      */
-    CompletableFuture<Propagation> await(Caller caller, ServiceName service, long revision, long timeoutMs) {
-        access.authorize(caller, Role.OPERATE, service, "WaitForPropagation");
-        return await(service, revision == 0 ? registry.snapshot(service).revision() : revision, timeoutMs);
+    private CompletableFuture<Propagation> awaitInPlace(
+            Caller caller, ServiceName service, long revision, long timeoutMs) {
+        return CompletableFuture.completedFuture(revision == 0 ? registry.snapshot(service).revision() : revision)
+                .thenCompose(wanted -> await(service, wanted, timeoutMs))
+                .whenComplete((report, failure) -> waits.count(caller.budgetName(), -1));
     }
 
     private CompletableFuture<Propagation> await(ServiceName service, long revision, long timeoutMs) {

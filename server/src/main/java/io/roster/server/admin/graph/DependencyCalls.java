@@ -90,7 +90,7 @@ public final class DependencyCalls implements Feature {
             return edges.askAll(GetDependenciesRequest.newBuilder()
                             .setService(NativeEncoder.ref(service))
                             .build())
-                    .thenApplyAsync(answers -> merge(service, answers, caller), lane);
+                    .thenApplyAsync(answers -> merge(service, answers, caller), lane.of(caller.budgetName()));
         });
         return List.of(new ProtectedService(methods.service().build(), Permission.READ_ANY));
     }

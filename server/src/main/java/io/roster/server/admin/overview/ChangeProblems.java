@@ -37,7 +37,7 @@ public record ChangeProblems(OutdatedClients outdated, RecentRollbacks rollbacks
                             }
                             return report.build();
                         },
-                        lane);
+                        lane.of(caller.budgetName()));
     }
 
     static ListProblemsResponse addTo(ListProblemsResponse found, ProblemReport report) {

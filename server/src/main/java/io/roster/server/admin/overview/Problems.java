@@ -86,7 +86,7 @@ public final class Problems {
                 .setNamespace(visible.namespace())
                 .build();
         return own(visible)
-                .thenCombineAsync(question.askOthers(asked), Problems::merge, lane)
+                .thenCombineAsync(question.askOthers(asked), Problems::merge, lane.of(caller.budgetName()))
                 .thenCombine(
                         rejectedClients.repeated(caller, visible.namespace(), true),
                         (found, clients) -> clients.map(list -> found.toBuilder()
@@ -112,7 +112,7 @@ public final class Problems {
                             listeningClients.rejections().forEach(key -> found.addRejections(key, 1));
                             return found;
                         },
-                        lane);
+                        lane.of(visible.budgetName()));
     }
 
     private static ListProblemsResponse merge(Found found, Answers<ListProblemsResponse> others) {

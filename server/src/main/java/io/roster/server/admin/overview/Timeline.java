@@ -85,7 +85,7 @@ public final class Timeline {
                         question.askOthers(asked),
                         (own, others) ->
                                 merge(others.withOwn(own), visible, any -> true).build(),
-                        lane);
+                        lane.of(caller.budgetName()));
     }
 
     private CompletableFuture<GetTimelineResponse> ofService(ServiceName service, Caller caller) {
@@ -98,7 +98,7 @@ public final class Timeline {
                 .build();
         return question.askAll(asked)
                 .thenCombineAsync(
-                        listeners.find(service, key -> visible.has(key, Role.READ)),
+                        listeners.find(caller, service, key -> visible.has(key, Role.READ)),
                         (answers, used) -> {
                             // A change that has stopped all instances has also ended their listeners.
                             boolean showsAll = !used.hasHealthyInstance() || used.isTruncated();
@@ -114,7 +114,7 @@ public final class Timeline {
                                     .setAllConfigs(showsAll)
                                     .build();
                         },
-                        lane);
+                        lane.of(caller.budgetName()));
     }
 
     private CompletableFuture<GetTimelineResponse> answerMember(GetTimelineRequest request) {
@@ -148,7 +148,7 @@ public final class Timeline {
     }
 
     private CompletableFuture<GetTimelineResponse> own(Visibility visible) {
-        return lane.submit(() -> {
+        return lane.submit(visible.budgetName(), () -> {
             GetTimelineResponse audited = actions.since(sinceMs(), visible);
             Stream<TimelineEvent> deployments = allDeployments().stream()
                     .filter(each -> visible.has(Names.of(each.getDeployment().getService())));

@@ -23,6 +23,11 @@ record Visibility(
         return new Visibility(access, namespace.isEmpty() ? "" : limits.namespace(namespace), caller);
     }
 
+    /** Who is charged for the work; nobody for another member. */
+    String budgetName() {
+        return caller == null ? "" : caller.budgetName();
+    }
+
     boolean hasNamespace(String other) {
         return namespace.isEmpty() || namespace.equals(other);
     }

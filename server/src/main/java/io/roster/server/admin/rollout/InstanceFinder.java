@@ -81,7 +81,7 @@ public final class InstanceFinder implements ListenerInstances.Finder {
         if (listeners.isEmpty()) {
             return CompletableFuture.completedFuture(ListenerInstances.NONE);
         }
-        return shared.call(listeners, found -> found);
+        return shared.call("", listeners, found -> found);
     }
 
     /** The instances of a service, each from the member that knows its client. */

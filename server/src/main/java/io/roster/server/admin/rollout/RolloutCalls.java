@@ -138,7 +138,7 @@ public final class RolloutCalls {
     private CompletableFuture<Rollout> get(GetRolloutRequest request, Caller caller) {
         ConfigKey key = authorize(caller, request.getKey(), "Config.GetRollout");
         return statusReads
-                .submit(() -> encoder(caller, rollouts.status(key)).details())
+                .submit(caller.budgetName(), () -> encoder(caller, rollouts.status(key)).details())
                 .thenCompose(
                         rollout -> request.getOutdatedClients() && rollout.getState() != Rollout.State.STATE_RUNNING
                                 ? outdated.afterRollout(caller, key).thenApply(rollout::setOutdatedClients)
@@ -149,8 +149,8 @@ public final class RolloutCalls {
     private CompletableFuture<Rollout> end(EndRolloutRequest request, Caller caller) {
         String action = "Config.EndRollout";
         return request.getFinish()
-                ? changes.submit(() -> change(caller, request.getKey(), action, rollouts::promote))
-                : aborts.submit(() -> change(caller, request.getKey(), action, rollouts::abort));
+                ? changes.submit(caller.budgetName(), () -> change(caller, request.getKey(), action, rollouts::promote))
+                : aborts.submit(caller.budgetName(), () -> change(caller, request.getKey(), action, rollouts::abort));
     }
 
     private CompletableFuture<Rollout> start(StartRolloutRequest request, Caller caller) {
@@ -180,7 +180,7 @@ public final class RolloutCalls {
                 RolloutStatus started = rollouts.start(permit, publish, steps, criteria, exclusions, requestKey);
                 return withWarnings(encoder(caller, started).details().setCheck(accepted.check()), found);
             };
-            return firstSealed.check(caller, given, publish).thenApplyAsync(passed -> start.get(), changes);
+            return firstSealed.check(caller, given, publish).thenApplyAsync(passed -> start.get(), changes.of(caller.budgetName()));
         });
     }
 

@@ -82,6 +82,7 @@ public record ReachedServicesCall(
         Predicate<ServiceName> isShown =
                 access.readable(caller).and(service -> readable.test(key.in(service.namespace())));
         return shared.call(
+                caller.budgetName(),
                 new Change(key, rule, request.getGray(), request.getDeletion()), found -> response(found, isShown));
     }
 

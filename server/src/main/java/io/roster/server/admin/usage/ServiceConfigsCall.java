@@ -33,8 +33,8 @@ public record ServiceConfigsCall(
             ServiceName service = decoder.service(request.getService());
             access.authorize(caller, Role.READ, service, "Overview.ListServiceConfigs");
             return listeners
-                    .find(service, permissions.readable(caller))
-                    .thenApplyAsync(found -> response(found, caller), searches);
+                    .find(caller, service, permissions.readable(caller))
+                    .thenApplyAsync(found -> response(found, caller), searches.of(caller.budgetName()));
         });
     }
 

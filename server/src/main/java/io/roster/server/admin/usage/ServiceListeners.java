@@ -25,6 +25,7 @@ import io.roster.server.config.ListenerIdentity;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.format.ConfigMapper;
 import io.roster.server.text.Host;
 import io.roster.server.text.Text;
@@ -90,8 +91,9 @@ public final class ServiceListeners {
         this.shared = new SharedWork<>(searches, this::candidates);
     }
 
-    public CompletableFuture<Found> find(ServiceName service, Predicate<ConfigKey> readable) {
-        return shared.call(service, all -> join(all.instances(), all.others(), all.listeners(), readable));
+    public CompletableFuture<Found> find(Caller caller, ServiceName service, Predicate<ConfigKey> readable) {
+        return shared.call(
+                caller.budgetName(), service, all -> join(all.instances(), all.others(), all.listeners(), readable));
     }
 
     private CompletableFuture<Candidates> candidates(ServiceName service) {

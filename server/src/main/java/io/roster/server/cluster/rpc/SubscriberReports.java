@@ -235,7 +235,7 @@ public final class SubscriberReports implements OtherSubscribers {
                     }
                     // The commands of the log are on their way to the loop of the service.
                     return registry.whenPublished(service)
-                            .thenCompose(published -> propagation.awaitUnlimited(
+                            .thenCompose(published -> propagation.await(
                                     service,
                                     registry.snapshot(service).revision(),
                                     Math.max(1, deadlineMs - loop.nowMs()),

@@ -96,7 +96,8 @@ record LeaseCalls(
     /** Responds when the subscribers of other protocols have the new list, as every deregistration does. */
     void cancel(Exchange exchange, String app, String id) {
         exchange.answerWhen(
-                deregistrations.complete(remove(exchange, app, id), () -> removeReplicas(exchange, app, id)),
+                deregistrations.complete(
+                        exchange.caller(), remove(exchange, app, id), () -> removeReplicas(exchange, app, id)),
                 result -> {
                     Futures.rethrow(result.outcome().refusal());
                     exchange.empty(200);

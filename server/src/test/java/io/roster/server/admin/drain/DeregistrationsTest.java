@@ -5,17 +5,24 @@ package io.roster.server.admin.drain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.server.client.CloseReason;
+import io.roster.server.client.EarlierState;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.OtherSubscribers;
+import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Lineage;
+import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.Namespace;
+import io.roster.server.core.model.OverrideLimits;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.TrafficSettings;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.SubscriberClient;
+import io.roster.server.fixture.TestLimits;
 import io.roster.server.fixture.TestNode;
 import io.roster.server.push.SubscriberReport;
+import io.roster.server.security.principal.Caller;
+import io.roster.server.security.principal.Principal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -54,9 +61,37 @@ class DeregistrationsTest {
         node.settle();
         provider.deregistersAll(service);
         node.settle();
-        CompletableFuture<Boolean> answer = deregistrations.await(InstanceText.service(service));
+        CompletableFuture<Boolean> answer = deregistrations.await(caller("shop"), InstanceText.service(service));
         node.settle();
         return answer;
+    }
+
+    private static Caller caller(String name) {
+        return new Caller(new Principal(name, List.of()), "10.0.0.1:5000");
+    }
+
+    @Test
+    void anAccountLeavesPlacesToTheDeregistrationsOfOthers() {
+        TestNode shared = new TestNode(
+                1,
+                TestLimits.with(OverrideLimits.DEFAULT, new MemoryLimits(1 << 20, 1 << 20, 1 << 24, Budget.MOST)),
+                0,
+                1,
+                started -> {},
+                EarlierState.UNKNOWN,
+                node.registry().traffic());
+        SubscriberClient reader = shared.reader("reader");
+        shared.settle();
+        reader.outbox().confirmBy((service, view) -> () -> false);
+        reader.subscribes("orders");
+        shared.settle();
+        var waits = new Deregistrations(shared.registry(), shared.node().propagation(), Members.NONE);
+        for (int i = 0; i < 10_000; i++) {
+            var unused = waits.await(caller("shop"), ORDERS);
+        }
+
+        assertThat(waits.await(caller("shop"), ORDERS)).isCompletedWithValue(false);
+        assertThat(waits.await(caller("cart"), ORDERS)).isNotDone();
     }
 
     /** Deregisters while the reader needs 300 ms to confirm. */

@@ -197,10 +197,15 @@ class PropagationTest {
             assertThat(waits(0, 10_000)).isNotDone();
         }
         RejectedStream.by(
-                () -> wire.call(OperatorGrpc.getDrainMethod(), drain().build()),
+                () -> NativeWireServer.answer(waits(0, 10_000)),
                 Status.Code.RESOURCE_EXHAUSTED,
                 "",
                 "waits for subscribers");
+
+        Propagation report =
+                wire.call(OperatorGrpc.getDrainMethod(), drain().build()).getPropagation();
+        assertThat(report.getComplete()).isFalse();
+        assertThat(report.getProblem()).contains("too many calls wait for subscribers");
     }
 
     @Test

@@ -210,13 +210,14 @@ public final class RequestHandlers {
         if (key == null
                 || Registration.of(client).stream()
                         .anyMatch(each -> each.service().equals(service))) {
-            commands.executeIfAuthorized(request.caller(), command, confirming(service, answer));
+            commands.executeIfAuthorized(request.caller(), command, confirming(request, service, answer));
             return;
         }
         InstanceKey listed =
                 registry.instanceNames().listed(service, key, client.info().address());
         ClaimKey earlier = new ClaimKey(Tombstone.ABANDONED, listed);
         CompletableFuture<Deregistrations.Result> done = deregistrations.complete(
+                request.caller(),
                 remove(request, command),
                 () -> Removal.ofReplica(
                         spellings.hasReplica(service, earlier, InstanceMatch.KEY),
@@ -255,7 +256,7 @@ public final class RequestHandlers {
                 InstanceKey key = decoder.key(body.ip, body.port, body.cluster);
                 List<InstanceKey> keys = spellings.persistent(service, List.of(key), InstanceMatch.ADDRESS);
                 Ack<@Nullable Void> answer =
-                        confirming(service, request.response().answeringDurable(DEREGISTERED));
+                        confirming(request, service, request.response().answeringDurable(DEREGISTERED));
                 // As for ephemeral instances, it is no error if there is none.
                 commands.executeIfAuthorized(
                         request.caller(),
@@ -280,14 +281,14 @@ public final class RequestHandlers {
                     service,
                     decoder.instances(request.body().instances),
                     outcome ->
-                            (client.registrationCount() < before ? confirming(service, answer) : answer).done(outcome));
+                            (client.registrationCount() < before ? confirming(request, service, answer) : answer).done(outcome));
         } else {
             request.response().send(unsupported(request.body().type));
         }
     }
 
-    private Ack<@Nullable Void> confirming(ServiceName service, Ack<@Nullable Void> answer) {
-        return deregistrations.confirming(service, answer);
+    private Ack<@Nullable Void> confirming(Request request, ServiceName service, Ack<@Nullable Void> answer) {
+        return deregistrations.confirming(request.caller(), service, answer);
     }
 
     /** A client has one registration in each service: a new one replaces all that it had registered there. */

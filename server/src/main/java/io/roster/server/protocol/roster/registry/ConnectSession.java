@@ -207,7 +207,7 @@ final class ConnectSession {
         replies.expect();
         return outcome -> {
             var unused = parts.deregistrations()
-                    .await(service, outcome)
+                    .await(caller, service, outcome)
                     .thenAccept(isConfirmed -> replies.complete(
                             () -> replies.send(ReplyWriter.replyTo(id, outcome).setUnconfirmed(!isConfirmed))));
         };

@@ -205,14 +205,14 @@ public final class RegistryCalls {
         return execute(caller, new DeregisterPersistentInstances(service, keys, InstanceMatch.KEY), level)
                 .thenCompose(outcome -> (level == Ack.Level.LOCAL
                                 ? CompletableFuture.completedFuture(true)
-                                : deregistrations.await(service))
+                                : deregistrations.await(caller, service))
                         .thenApply(isConfirmed -> new Deregistrations.Result(outcome, isConfirmed)));
     }
 
     private CompletableFuture<Deregistrations.Result> deregisterLease(
             Caller caller, ServiceName service, InstanceKey key, Ack.Level level) {
         UnaryOperator<InstanceKey> listing = each -> registry.instanceNames().meant(service, each, caller.from());
-        return deregistrations.complete(remove(caller, service, claims(service, key, caller, listing), level), () -> {
+        return deregistrations.complete(caller, remove(caller, service, claims(service, key, caller, listing), level), () -> {
             List<ClaimKey> claims = claims(service, key, caller, listing);
             return Removal.ofReplica(
                     spellings.hasReplica(service, claims.get(0), InstanceMatch.KEY),

@@ -200,7 +200,7 @@ final class ConfigAdminCalls {
     private void withContent(
             Exchange exchange, ConfigEntry entry, ConfigVersion version, Consumer<? super NacosJson.Fields> answer) {
         exchange.answerDirectly(
-                contentReads.contentInTurn(version),
+                contentReads.contentInTurn(exchange.caller(), version),
                 content -> answer.accept(item(entry, version, JsonText.of(content))));
     }
 
@@ -289,7 +289,7 @@ final class ConfigAdminCalls {
 
     /** Runs a step that holds this many bytes of contents at once. */
     private void inTurn(Exchange exchange, long bytes, Runnable step) {
-        store.configs().contents().executorFor(bytes).execute(() -> exchange.guard(step));
+        store.configs().contents().executorFor(exchange.caller().budgetName(), bytes).execute(() -> exchange.guard(step));
     }
 
     private static LongStream lengths(Stream<ConfigEntry> entries) {
@@ -418,7 +418,7 @@ final class ConfigAdminCalls {
             exchange.data(change(entry, found, null, null));
         } else {
             exchange.answerDirectly(
-                    contentReads.contentInTurn(shown),
+                    contentReads.contentInTurn(exchange.caller(), shown),
                     content -> exchange.data(change(entry, found, shown, JsonText.of(content))));
         }
     }

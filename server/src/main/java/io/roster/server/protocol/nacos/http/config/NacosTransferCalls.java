@@ -285,7 +285,7 @@ final class NacosTransferCalls {
                     ErrorCode.NOTHING_SELECTED,
                     "no configuration has one of these ids" + (ends.source() == null ? "" : " in " + ends.source()));
         }
-        exchange.answerWhen(transfers.items(entries), items -> {
+        exchange.answerWhen(transfers.items(exchange.caller(), entries), items -> {
             List<ConfigArchive.Item> renamed = new ArrayList<>();
             for (int i = 0; i < items.size(); i++) {
                 ConfigArchive.Item item = items.get(i);
@@ -337,7 +337,7 @@ final class NacosTransferCalls {
                 }));
         var unchanged = new ConfigCommand.Condition(current.revision(), null);
         ConfigChange change = change(exchange);
-        exchange.answerWhen(contentReads.content(current), content -> {
+        exchange.answerWhen(contentReads.content(exchange.caller(), current), content -> {
             ConfigCommand command = new ConfigCommand.Publish(key, "", null, content, patch, unchanged, change);
             exchange.answerWhen(publisher.execute(permit, command), revision -> exchange.data(true));
         });

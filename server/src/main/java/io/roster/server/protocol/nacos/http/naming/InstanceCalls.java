@@ -155,11 +155,12 @@ final class InstanceCalls {
             commands.executeIfAuthorized(
                     exchange.caller(),
                     new DeregisterPersistentInstances(service, keys, InstanceMatch.ADDRESS),
-                    deregistrations.confirming(service, answer));
+                    deregistrations.confirming(exchange.caller(), service, answer));
             return;
         }
         exchange.answerWhen(
                 deregistrations.complete(
+                        exchange.caller(),
                         remove(exchange, service, leases(exchange, service, sent)),
                         () -> removeReplica(exchange, service, leases(exchange, service, sent))),
                 result -> {
