@@ -26,7 +26,7 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.core.command.CommandExecutor;
-import io.roster.server.core.command.WriterQuota;
+import io.roster.server.core.command.DurableExecutor;
 import io.roster.server.core.model.RegistryBudgets;
 import io.roster.server.core.state.Registry;
 import io.roster.server.node.RegistryNode;
@@ -82,7 +82,7 @@ public final class SharedParts {
             Members members,
             Workers workers,
             CommandExecutor executor,
-            WriterQuota writerQuota,
+            DurableExecutor durableExecutor,
             DurableDrains drains,
             Namespaces storedNamespaces,
             ConfigStore store,
@@ -105,7 +105,7 @@ public final class SharedParts {
         Fanouts fanouts = node.fanouts();
         PrincipalUsages usages = node.clients().usages();
 
-        commands = new AuthorizedRegistry(registry, executor, writerQuota, access);
+        commands = new AuthorizedRegistry(registry, executor, durableExecutor, access);
         decoder = new NativeDecoder(registry.limits());
         deregistrations = new Deregistrations(registry, node.propagation(), members);
         var namespaceClients = new NamespaceClients(fanouts, configClients, members.others(), workers);
@@ -136,7 +136,15 @@ public final class SharedParts {
                 .add("services", ofRegistry::services)
                 .add("missing-services", ofRegistry::awaited)
                 .add("listeners", limits::listening)
-                .add("configurations", () -> store.configs().memory());
+                .add("configurations", () -> store.configs().memory())
+                .add("overrides", () -> drains.budgets().overrides())
+                .add("drained-instances", () -> drains.budgets().drained())
+                .add("held-drains", () -> drains.budgets().heldDrains())
+                .addTransient("responses", limits.unread().budget());
+        // All ports share it.
+        limits.ports().stream()
+                .findAny()
+                .ifPresent(port -> budgets.addTransient("requests", port.partialMessages().budget()));
         var limitCounters = new LimitCounters(
                 registry,
                 fanouts,

@@ -55,7 +55,7 @@ public record ResourceLimits(
     /** Each event loop has limits of its own for waiting commands, tombstones and unsaved changes. */
     private static final long HEAP_PER_LOOP = 128L << 20;
 
-    /** Each loop also has shares of the heap: 0.5 % for its recent changes, and 3 % for the list that it encodes. */
+    /** Each loop also has shares of the heap: 1.3 % for its recent changes, and 3 % for the list that it encodes. */
     private static final int MAX_DEFAULT_LOOPS = 16;
 
     /** Computes the limits; a configured value of 0 stands for a share of {@code files} or {@code heapBytes}. */

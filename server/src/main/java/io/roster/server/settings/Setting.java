@@ -259,7 +259,7 @@ public enum Setting {
             ValueType.COUNT_OR_0,
             "Maximum number of connections to the gRPC port. At the limit, the server closes the oldest"
                     + " connection without an authorized call. If there is none, it closes the new one. 0: 70% of the"
-                    + " open file limit."),
+                    + " open file limit. The memory budget limits connections too."),
     CONNECTIONS_PER_ADDRESS(
             Group.CONNECTION_LIMITS,
             "0",
@@ -288,7 +288,7 @@ public enum Setting {
             Group.REGISTRY_LIMITS,
             "10000",
             ValueType.COUNT,
-            "Maximum number of operator overrides for each event loop."),
+            "Maximum number of overrides, and of drained instances, for each event loop."),
     OVERRIDE_EXPIRY(
             Group.REGISTRY_LIMITS,
             "60000",
@@ -318,9 +318,9 @@ public enum Setting {
             "0.5",
             ValueType.SHARE,
             "Quota of one user, token or certificate, as a share of max-clients, max-instances,"
-                    + " max-registry-bytes, max-services (for its subscriptions) and the part of max-held-bytes that"
-                    + " others do not use. All durable data of services counts as one more user. Requires --users"
-                    + " to have an effect."),
+                    + " max-registry-bytes and the part of max-held-bytes that others do not use. The writers of one"
+                    + " namespace have the same quota for created services, overrides and persistent instances."
+                    + " Requires --users to have an effect."),
     REQUESTS_PER_SECOND(
             Group.CONNECTION_LIMITS,
             "50000",
@@ -343,14 +343,15 @@ public enum Setting {
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory for requests on all ports, from their first bytes until the response; a call"
-                    + " that needs more is rejected. A quarter of it is kept for requests that need at most 128 KiB."
+                    + " that needs more is rejected. A quarter of it is kept for small requests and small users."
                     + " 0: a quarter of the heap; less if the heap is below 256 MiB."),
     MAX_UNREAD_BYTES(
             Group.CONNECTION_LIMITS,
             "0",
             ValueType.bytes(0, Long.MAX_VALUE),
             "Maximum memory of large responses that clients have not read; one connection gets a "
-                    + "quarter of it. Large requests use up to three quarters of it, too. 0: a twelfth of the heap."),
+                    + "quarter of it, and one response at a time may exceed it. Large requests use up to three quarters"
+                    + " of it, too. 0: a twelfth of the heap."),
     MAX_QUEUED_COMMANDS(
             Group.CONNECTION_LIMITS,
             "100000",
@@ -409,8 +410,8 @@ public enum Setting {
             Group.HTTP,
             "0",
             ValueType.number("COUNT", 0, Integer.MAX_VALUE),
-            "Maximum number of UDP subscriptions (Nacos 1.x clients); further clients only poll. 0: only"
-                    + " max-held-bytes limits them, with a share for each user."),
+            "Maximum number of UDP subscriptions (Nacos 1.x clients); further clients only poll. 0: only the"
+                    + " memory budget limits them."),
     DNS_PORT(
             Group.DNS,
             "",

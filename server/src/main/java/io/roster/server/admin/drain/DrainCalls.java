@@ -30,6 +30,7 @@ import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
+import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.audit.AuditLog;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.raft.DurableDrains;
@@ -162,7 +163,7 @@ public final class DrainCalls {
                     DurableDrains.Entry entry = drains.entry(
                             one.service(), storedKey(one, one.selected().get(0)));
                     return propagation
-                            .await(caller, one.service(), 0, timeoutMs)
+                            .awaitDrain(caller, one.service(), timeoutMs)
                             .thenCompose(report -> polls.finish(selection, Map.of(one.service(), report)))
                             .thenApply(reports -> Iterables.getOnlyElement(reports.values()))
                             .thenCombine(
@@ -194,6 +195,7 @@ public final class DrainCalls {
                             one -> start(caller, selection, List.of(one), null).thenApply(done -> one));
         }
         return drainLane.submit(
+                caller.budgetName(),
                 () -> startIfSafe(caller, selection, all -> all.get(0).checkLeaves(minHealthy))
                         .services()
                         .get(0));
@@ -265,7 +267,7 @@ public final class DrainCalls {
         Map<ServiceName, Propagation> pushed = DrainEffects.forEach(
                 Lists.transform(found.services(), Forecast::service),
                 service ->
-                        propagation.await(caller, service, 0, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs())));
+                        propagation.awaitDrainInLane(service, Math.max(LEAST_WAIT_MS, deadlineMs - registry.nowMs())));
         Map<ServiceName, Propagation> reports = polls.finish(selection, pushed).join();
         Propagation polling = PollingWait.longest(reports.values());
         Map<ServiceName, ServiceEffect.Builder> effects = impact.of(found.services());
@@ -343,7 +345,7 @@ public final class DrainCalls {
         }
         CompletableFuture<?> held = execute(
                 caller, "Drain", selection, new DrainCommand(DrainCommand.Action.START, drain, Map.of(), revision));
-        return instances.isEmpty() ? held : held.thenCompose(done -> pin(drain, instances));
+        return instances.isEmpty() ? held : held.thenCompose(done -> pin(caller, drain, instances));
     }
 
     /** A request that repeats a held drain without {@code hold} still means that drain, so a new reason goes to it. */
@@ -357,8 +359,9 @@ public final class DrainCalls {
     }
 
     /** Keeps the present instances of a held drain drained if they get another zone or address. */
-    private CompletableFuture<?> pin(Drain held, Map<ServiceName, Set<InstanceKey>> instances) {
-        return drains.execute(new DrainCommand(DrainCommand.Action.START, held.withoutHold(), instances, null))
+    private CompletableFuture<?> pin(Caller caller, Drain held, Map<ServiceName, Set<InstanceKey>> instances) {
+        DrainCommand command = new DrainCommand(DrainCommand.Action.START, held.withoutHold(), instances, null);
+        return drains.execute(command, AuthorizedRegistry.operator(access, caller))
                 .exceptionally(failure -> {
                     throw RegistryException.unavailable(
                             "the drain is in effect, but an instance would escape it by changing its zone or address; repeat the drain. Cause: "
@@ -376,7 +379,7 @@ public final class DrainCalls {
     }
 
     private CompletableFuture<?> execute(Caller caller, String action, Selection selection, DrainCommand command) {
-        return drains.execute(command)
+        return drains.execute(command, AuthorizedRegistry.operator(access, caller))
                 .whenComplete((done, failure) ->
                         access.auditOperation(caller, action, selection.toString(), AuditLog.outcome(failure)));
     }

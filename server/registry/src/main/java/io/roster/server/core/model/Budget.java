@@ -36,7 +36,7 @@ public final class Budget {
     private final String name;
     private final long max;
     private final double share;
-    private final String remedy;
+    private final CharSequence remedy;
 
     /** The budget that counts the use of this one too, or null. */
     private final @Nullable Budget whole;
@@ -57,12 +57,12 @@ public final class Budget {
      * @param share the part that one caller can use of what the others leave
      * @param remedy what to do when the limit is reached
      */
-    public Budget(String name, long max, double share, String remedy) {
+    public Budget(String name, long max, double share, CharSequence remedy) {
         this(name, max, share, remedy, null, false);
     }
 
     private Budget(
-            String name, long max, double share, String remedy, @Nullable Budget whole, boolean sharesUnnamed) {
+            String name, long max, double share, CharSequence remedy, @Nullable Budget whole, boolean sharesUnnamed) {
         this.name = name;
         this.max = max;
         this.share = share;
@@ -82,7 +82,7 @@ public final class Budget {
     }
 
     /** A budget with limits of its own, whose use also counts toward this one. */
-    public Budget part(String partName, long partMax, double partShare, String partRemedy) {
+    public Budget part(String partName, long partMax, double partShare, CharSequence partRemedy) {
         return new Budget(partName, partMax, partShare, partRemedy, this, false);
     }
 

@@ -329,17 +329,6 @@ public final class Registry {
         return state != null && (isPersistent ? state.hasPersistent() : state.hasOwnEphemeral());
     }
 
-    /**
-     * Checks that the limits of the server allow further durable data. Other commands may use up the room meanwhile.
-     *
-     * @param instances how many instances are registered anew at most
-     * @param bytes their memory and that of settings and overrides
-     * @throws RegistryException RESOURCE_EXHAUSTED if they do not
-     */
-    public void checkRoom(ServiceName service, int instances, long bytes) {
-        shardOf(service).checkRoom(service, instances, bytes);
-    }
-
     /** What operators have set for a whole service. */
     public ServiceSettings settings(ServiceName service) {
         ServiceState state = shardOf(service).find(service);

@@ -190,12 +190,6 @@ public final class RegistryShard {
         return state.services;
     }
 
-    /** Throws RESOURCE_EXHAUSTED if a change would exceed the limits; see {@link Registry#checkRoom}. Any thread. */
-    void checkRoom(ServiceName name, int instances, long bytes) {
-        services().checkRoom(name);
-        state.claims.checkRoom(instances, bytes);
-    }
-
     /** Adds a listener to a service, and passes it the current list; see {@link Registry#subscribe}. */
     void subscribe(ServiceName name, SnapshotListener listener, Inheritance inheritance) {
         assert loop.inLoop();
