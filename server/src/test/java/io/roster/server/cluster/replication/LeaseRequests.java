@@ -14,6 +14,8 @@ import io.roster.server.core.state.AddressClients;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.fixture.InstanceText;
 import io.roster.server.fixture.TestNode;
+import io.roster.server.security.principal.Caller;
+import io.roster.server.security.principal.Principal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -38,6 +40,7 @@ final class LeaseRequests {
                 service, ack -> node.registry().apply(new DeregisterInstances(service, List.of(claim)), ack));
         return new Deregistrations(node.registry(), node.node().propagation(), members(cluster.membership(member)))
                 .complete(
+                        new Caller(Principal.UNRESTRICTED, "127.0.0.1:1"),
                         attempt.get(),
                         () -> Removal.ofReplica(spellings.hasReplica(service, claim, InstanceMatch.KEY), attempt));
     }

@@ -15,6 +15,7 @@ import io.roster.proto.v1.ListOverridesRequest;
 import io.roster.proto.v1.SetHealthRequest;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand.SetOverride;
+import io.roster.server.core.command.Requester;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.InstanceOverride;
 import io.roster.server.core.model.ServiceName;
@@ -356,7 +357,7 @@ class AddressSpellingsTest extends Sites {
             Drain held = new Drain(new Drain.Selector(Drain.By.IP, spelling), Drain.Scope.ALL, "", "", 0, true, false);
             site.parts()
                     .drains()
-                    .execute(new DrainCommand(DrainCommand.Action.START, held, Map.of(), null))
+                    .execute(new DrainCommand(DrainCommand.Action.START, held, Map.of(), null), Requester.SERVER)
                     .join();
         }
         site.close();

@@ -63,7 +63,7 @@ record WatchContents(
             return CompletableFuture.completedFuture(ConfigEncoder.version(key, version));
         }
         return contentReads
-                .content(version)
+                .content(caller, version)
                 .thenApply(content -> ConfigEncoder.version(key, version, content).toBuilder());
     }
 
