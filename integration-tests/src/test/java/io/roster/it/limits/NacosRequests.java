@@ -42,7 +42,7 @@ final class NacosRequests {
                 "BiRequestStream/requestBiStream",
                 Duration.ofHours(1),
                 List.of(NacosPayload.setup().toByteString()));
-        session.onNext = push -> answerDetection(session, push);
+        session.onNext = push -> acknowledge(session, push);
         session.first.join();
         await().atMost(Timeouts.EVENT)
                 .until(() -> send(SmallServer.READER, "HealthCheckRequest", copyFromUtf8("{}"))
@@ -51,12 +51,13 @@ final class NacosRequests {
     }
 
     /** The server ends an idle session that does not answer. */
-    private static void answerDetection(GrpcPort.Started session, ByteString message) {
+    static void acknowledge(GrpcPort.Started session, ByteString message) {
         try {
             Payload push = Payload.parseFrom(message);
-            if (push.getMetadata().getType().equals("ClientDetectionRequest")) {
+            String type = push.getMetadata().getType();
+            if (type.equals("ClientDetectionRequest") || type.equals("NotifySubscriberRequest")) {
                 session.call.sendMessage(
-                        NacosPayload.acknowledgement("ClientDetectionResponse", NacosPayload.body(push))
+                        NacosPayload.acknowledgement(type.replace("Request", "Response"), NacosPayload.body(push))
                                 .toByteString());
             }
         } catch (IOException failure) {

@@ -135,7 +135,7 @@ enum Pressure {
         };
     }),
 
-    UNREAD_RESPONSES("max-unread-bytes", team -> unread(team, BudgetsIT.LARGE)),
+    UNREAD_RESPONSES("max-unread-bytes", Pressure::unread),
 
     LARGE_STALLED_REQUESTS("max-partial-message-bytes", team -> stalled(team, 1 << 20)),
 
@@ -193,13 +193,16 @@ enum Pressure {
         team.onClose(() -> team.call("Drains/Undrain", selector + "}"));
     }
 
-    private static GrpcPort nacosSession(Team team) throws Exception {
+    static GrpcPort nacosSession(Team team) throws Exception {
         GrpcPort port = team.connect();
-        Team.first(team.start(port, "BiRequestStream/requestBiStream", NacosPayload.setup().toByteString()));
+        GrpcPort.Started session =
+                team.start(port, "BiRequestStream/requestBiStream", NacosPayload.setup().toByteString());
+        session.onNext = push -> NacosRequests.acknowledge(session, push);
+        Team.first(session);
         return port;
     }
 
-    private static void subscribeWithNacos(Team team, GrpcPort session, String service, String clusters)
+    static void subscribeWithNacos(Team team, GrpcPort session, String service, String clusters)
             throws Exception {
         ObjectNode body = JsonNodeFactory.instance
                 .objectNode()
@@ -217,8 +220,8 @@ enum Pressure {
         }
     }
 
-    private static Push unread(Team team, String dataId) {
-        String route = "GET /nacos/v1/cs/configs?group=DEFAULT_GROUP&tenant=" + team.name() + "&dataId=" + dataId;
+    private static Push unread(Team team) {
+        String route = "GET /nacos/v1/cs/configs?group=DEFAULT_GROUP&tenant=" + team.name() + "&dataId=" + BudgetsIT.LARGE;
         return i -> {
             Socket socket = team.begin(route, 0, 0);
             String status = new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), UTF_8);

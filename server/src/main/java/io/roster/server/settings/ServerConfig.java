@@ -47,8 +47,8 @@ public final class ServerConfig {
     /** How long clients have to reconnect after a process pause. */
     private static final long PAUSE_GRACE_MS = 10_000;
 
-    /** The heap of a server without clients. */
-    private static final long IDLE_BYTES = 32L << 20;
+    /** The heap of a server without clients, with its caches. */
+    private static final long IDLE_BYTES = 48L << 20;
 
     private final SettingValues values;
     private final TlsSettings tls;
@@ -116,7 +116,7 @@ public final class ServerConfig {
         return new MemoryLimits(
                 registry,
                 client > 0 ? client : registry / 4,
-                LongMath.saturatedAdd(Math.max(heapBytes / 2, (heapBytes - IDLE_BYTES) / 10 * 8), raised),
+                LongMath.saturatedAdd(Math.max(heapBytes / 2, (heapBytes - IDLE_BYTES) / 4 * 3), raised),
                 values.text(Setting.USERS).isEmpty() ? 1 : Math.max(Budget.MOST, values.share(Setting.PRINCIPAL_SHARE)));
     }
 

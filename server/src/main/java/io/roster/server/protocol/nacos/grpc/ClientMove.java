@@ -56,7 +56,10 @@ final class ClientMove {
     }
 
     private final EventLoop loop;
-    private final BooleanSupplier isListenDue;
+    
+    /** Replaced when the stream ends, because it refers to the session, which this object outlasts. */
+    private volatile BooleanSupplier isListenDue;
+
     private final List<StreamObserver<?>> withheld = new ArrayList<>(0);
 
     /** The handshake counts as the first one, because a client ignores the request until it uses the connection. */
@@ -119,6 +122,7 @@ final class ClientMove {
      */
     synchronized void onStreamEnded() {
         hasStreamEnded = true;
+        isListenDue = () -> false;
     }
 
     /** The server cannot wait any longer: sends the request if it is still due, and lets the open calls fail. */

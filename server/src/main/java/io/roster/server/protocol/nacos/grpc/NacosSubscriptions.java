@@ -23,7 +23,7 @@ final class NacosSubscriptions {
     private static final int MAX_SPELLINGS = 8;
 
     /** The memory of a subscription here and in {@link PendingAcks}, without its names; by estimate. */
-    private static final long BYTES = 350;
+    private static final long BYTES = 600;
 
     private final Budget heap;
     private final Client client;
