@@ -144,7 +144,8 @@ public final class SharedParts {
         // All ports share it.
         limits.ports().stream()
                 .findAny()
-                .ifPresent(port -> budgets.addTransient("requests", port.partialMessages().budget()));
+                .ifPresent(port ->
+                        budgets.addTransient("requests", port.partialMessages().budget()));
         var limitCounters = new LimitCounters(
                 registry,
                 fanouts,

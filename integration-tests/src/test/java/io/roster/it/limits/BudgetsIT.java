@@ -42,15 +42,14 @@ class BudgetsIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        Path users = Files.writeString(
-                folder.resolve("users.json"),
-                """
+        Path users = Files.writeString(folder.resolve("users.json"), """
                 {"tokens": [
                   {"name": "greedy", "sha256": "%s", "grants": [{"role": "operate", "namespace": "greedy"}]},
                   {"name": "other", "sha256": "%s", "grants": [{"role": "operate", "namespace": "other"}]},
                   {"name": "operator", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}
                 ]}
-                """.formatted(GREEDY.sha256(), OTHER.sha256(), SmallServer.OPERATOR.sha256()));
+                """.formatted(
+                        GREEDY.sha256(), OTHER.sha256(), SmallServer.OPERATOR.sha256()));
         server = new SmallServer(
                 users,
                 "-Xms128m -Xmx128m -XX:TieredStopAtLevel=1",
@@ -114,9 +113,12 @@ class BudgetsIT {
     private static void awaitIdle() {
         await().atMost(RELEASE).untilAsserted(() -> {
             Map<String, Double> used = Maps.filterKeys(
-                    server.metrics(), name -> name.startsWith("roster_budget_used_ratio") && name.contains("user=\"\""));
-            assertThat(used).isNotEmpty().allSatisfy((name, ratio) -> assertThat(ratio)
-                    .isLessThanOrEqualTo(name.matches(".*\"(memory|configurations)\".*") ? 0.0005 : 0));
+                    server.metrics(),
+                    name -> name.startsWith("roster_budget_used_ratio") && name.contains("user=\"\""));
+            assertThat(used)
+                    .isNotEmpty()
+                    .allSatisfy((name, ratio) -> assertThat(ratio)
+                            .isLessThanOrEqualTo(name.matches(".*\"(memory|configurations)\".*") ? 0.0005 : 0));
         });
     }
 }

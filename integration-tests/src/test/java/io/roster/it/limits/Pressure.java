@@ -24,7 +24,8 @@ enum Pressure {
     CONNECTIONS("bytes of memory", team -> i -> team.client(team.connect())),
 
     STREAMS("bytes of memory", team -> {
-        List<GrpcPort> ports = IntStream.range(0, 10).mapToObj(i -> team.connect()).toList();
+        List<GrpcPort> ports =
+                IntStream.range(0, 10).mapToObj(i -> team.connect()).toList();
         return i -> team.client(ports.get(i % ports.size()));
     }),
 
@@ -72,8 +73,9 @@ enum Pressure {
         return i -> {
             WatchConfigsRequest.Builder request = WatchConfigsRequest.newBuilder();
             names(i + "x".repeat(200), 200)
-                    .forEach(name -> request.addSelectors(
-                            ConfigSelector.newBuilder().setNamespace(team.name()).setDataId(name)));
+                    .forEach(name -> request.addSelectors(ConfigSelector.newBuilder()
+                            .setNamespace(team.name())
+                            .setDataId(name)));
             team.first(port, "roster.v1.Config/Watch", request.build());
         };
     }),
@@ -195,15 +197,14 @@ enum Pressure {
 
     static GrpcPort nacosSession(Team team) throws Exception {
         GrpcPort port = team.connect();
-        GrpcPort.Started session =
-                team.start(port, "BiRequestStream/requestBiStream", NacosPayload.setup().toByteString());
+        GrpcPort.Started session = team.start(
+                port, "BiRequestStream/requestBiStream", NacosPayload.setup().toByteString());
         session.onNext = push -> NacosRequests.acknowledge(session, push);
         Team.first(session);
         return port;
     }
 
-    static void subscribeWithNacos(Team team, GrpcPort session, String service, String clusters)
-            throws Exception {
+    static void subscribeWithNacos(Team team, GrpcPort session, String service, String clusters) throws Exception {
         ObjectNode body = JsonNodeFactory.instance
                 .objectNode()
                 .put("namespace", team.name())
@@ -221,7 +222,8 @@ enum Pressure {
     }
 
     private static Push unread(Team team) {
-        String route = "GET /nacos/v1/cs/configs?group=DEFAULT_GROUP&tenant=" + team.name() + "&dataId=" + BudgetsIT.LARGE;
+        String route =
+                "GET /nacos/v1/cs/configs?group=DEFAULT_GROUP&tenant=" + team.name() + "&dataId=" + BudgetsIT.LARGE;
         return i -> {
             Socket socket = team.begin(route, 0, 0);
             String status = new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), UTF_8);

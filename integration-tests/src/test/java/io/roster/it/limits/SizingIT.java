@@ -42,7 +42,8 @@ class SizingIT {
             long subscribed = server.liveHeapBytes();
 
             assertThat(15_000.0 * clients / (connected - empty)).isBetween(0.75, 1.25);
-            assertThat(170.0 * clients * services.size() / (subscribed - connected)).isBetween(0.75, 1.25);
+            assertThat(170.0 * clients * services.size() / (subscribed - connected))
+                    .isBetween(0.75, 1.25);
         }
     }
 
@@ -68,7 +69,8 @@ class SizingIT {
             long subscribed = server.liveHeapBytes();
 
             assertThat(15_000.0 * clients / (connected - empty)).isBetween(0.75, 1.25);
-            assertThat(620.0 * clients * services.size() / (subscribed - connected)).isBetween(0.75, 1.25);
+            assertThat(620.0 * clients * services.size() / (subscribed - connected))
+                    .isBetween(0.75, 1.25);
         }
     }
 }

@@ -108,14 +108,16 @@ final class SmallServer implements AutoCloseable {
 
     /** The heap in use after a full collection. */
     long liveHeapBytes() throws IOException {
-        MemoryMXBean memory = ManagementFactory.getPlatformMXBean(management.getMBeanServerConnection(), MemoryMXBean.class);
+        MemoryMXBean memory =
+                ManagementFactory.getPlatformMXBean(management.getMBeanServerConnection(), MemoryMXBean.class);
         memory.gc();
         return memory.getHeapMemoryUsage().getUsed();
     }
 
     /** The value of each series, by its name with the labels. */
     Map<String, Double> metrics() throws IOException {
-        URLConnection request = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openConnection();
+        URLConnection request =
+                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openConnection();
         request.setRequestProperty("Authorization", "Bearer " + OPERATOR.secret());
         try (InputStream body = request.getInputStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8)

@@ -100,7 +100,8 @@ final class Team implements AutoCloseable {
         onClose(socket::close);
         socket.setReceiveBufferSize(4_096);
         socket.setSoTimeout((int) Timeouts.EVENT.toMillis());
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.http().port()));
+        socket.connect(new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), server.http().port()));
         String head = route + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + token.secret()
                 + "\r\nContent-Type: application/json\r\nContent-Length: " + length + "\r\n\r\n";
         socket.getOutputStream().write((head + " ".repeat(sent)).getBytes(UTF_8));

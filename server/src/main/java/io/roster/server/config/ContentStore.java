@@ -40,8 +40,7 @@ public final class ContentStore implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ContentStore.class);
 
-    static final long CACHE_BYTES =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+    static final long CACHE_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
     /** The memory of an entry of the cache with its digest, by estimate. */
     private static final int ENTRY_BYTES = 200;

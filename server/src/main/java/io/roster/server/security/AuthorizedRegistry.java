@@ -118,7 +118,11 @@ public final class AuthorizedRegistry {
             }
         }
         if (CommandPermissions.of(command.getClass()) != Role.OPERATE) {
-            submit(caller, command, requestKey, command instanceof DurableCommand ? recorded(caller, command, ack) : ack);
+            submit(
+                    caller,
+                    command,
+                    requestKey,
+                    command instanceof DurableCommand ? recorded(caller, command, ack) : ack);
             return;
         }
         Ack<T> audited = audited(caller, command, ack);

@@ -117,7 +117,9 @@ public final class ServerConfig {
                 registry,
                 client > 0 ? client : registry / 4,
                 LongMath.saturatedAdd(Math.max(heapBytes / 2, (heapBytes - IDLE_BYTES) / 4 * 3), raised),
-                values.text(Setting.USERS).isEmpty() ? 1 : Math.max(Budget.MOST, values.share(Setting.PRINCIPAL_SHARE)));
+                values.text(Setting.USERS).isEmpty()
+                        ? 1
+                        : Math.max(Budget.MOST, values.share(Setting.PRINCIPAL_SHARE)));
     }
 
     private long heldBytes() {

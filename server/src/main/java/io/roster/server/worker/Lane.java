@@ -61,7 +61,8 @@ public final class Lane implements Executor, AutoCloseable {
     private boolean isAccepting = true;
 
     /** @param result fails if the task is dropped; null if the task has no future */
-    private record Task(String caller, Runnable work, @Nullable CompletableFuture<?> result, long queuedNs) {}
+    private record Task(
+            String caller, Runnable work, @Nullable CompletableFuture<?> result, long queuedNs) {}
 
     private enum Admission {
         ACCEPTED,
@@ -74,7 +75,10 @@ public final class Lane implements Executor, AutoCloseable {
         this.purpose = purpose;
         this.stats = stats;
         this.places = new Budget(
-                purpose.waitingTasks(), (long) purpose.threads() + purpose.maxWaiting(), Budget.MOST, "try again later");
+                purpose.waitingTasks(),
+                (long) purpose.threads() + purpose.maxWaiting(),
+                Budget.MOST,
+                "try again later");
     }
 
     /**
@@ -174,7 +178,9 @@ public final class Lane implements Executor, AutoCloseable {
             queues.clear();
             dropped.forEach(task -> places.count(task.caller(), -1));
             stats.waiting.add(-dropped.size());
-            running.keySet().stream().filter(thread -> thread != Thread.currentThread()).forEach(Thread::interrupt);
+            running.keySet().stream()
+                    .filter(thread -> thread != Thread.currentThread())
+                    .forEach(Thread::interrupt);
         }
         for (Task task : dropped) {
             if (task.result() != null) {

@@ -36,7 +36,15 @@ final class MetricsPage {
 
     /** The values of these labels depend on the deployment and its traffic. */
     private static final Set<String> OPEN_LABELS = Set.of(
-            "lane", "member", "version", "command", "setting", "service_namespace", "service_group", "service_name", "user");
+            "lane",
+            "member",
+            "version",
+            "command",
+            "setting",
+            "service_namespace",
+            "service_group",
+            "service_name",
+            "user");
 
     private MetricsPage() {}
 

@@ -261,7 +261,9 @@ public abstract sealed class Client permits ConnectionBasedClient, IpPortBasedCl
 
     /** The memory of a client with this description, without registrations and subscriptions; by estimate. */
     static long bytes(ClientInfo info) {
-        return BYTES + Budget.bytes(info.app(), info.sdk()) + (info.labels().isEmpty() ? 0 : Budget.bytes(info.labels()));
+        return BYTES
+                + Budget.bytes(info.app(), info.sdk())
+                + (info.labels().isEmpty() ? 0 : Budget.bytes(info.labels()));
     }
 
     /** Charges the client's principal for the client itself, with its present description, unless it has ended. */

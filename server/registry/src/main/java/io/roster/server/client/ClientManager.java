@@ -135,7 +135,8 @@ public final class ClientManager {
     public RegistryException tooMany(String principal) {
         PrincipalUsage usage = usages.of(principal);
         if (usage.clients() >= usage.quota().clients()) {
-            return RegistryException.exhausted("clients of " + principal, usage.quota().clients(), "raise principal-share");
+            return RegistryException.exhausted(
+                    "clients of " + principal, usage.quota().clients(), "raise principal-share");
         }
         return count() >= maxClients
                 ? RegistryException.exhausted("max-clients", maxClients, "raise the limit")

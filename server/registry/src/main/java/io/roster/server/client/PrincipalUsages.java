@@ -75,8 +75,7 @@ public final class PrincipalUsages {
     public List<PrincipalUsage> largest(int most, Set<String> others) {
         others.forEach(this::of);
         return byPrincipal.values().stream()
-                .sorted(Comparator.<PrincipalUsage>comparingLong(
-                                usage -> heap().used(usage.principal()))
+                .sorted(Comparator.<PrincipalUsage>comparingLong(usage -> heap().used(usage.principal()))
                         .thenComparingLong(PrincipalUsage::clients)
                         .reversed())
                 .limit(most)

@@ -65,6 +65,7 @@ final class FeedCharges {
     /** The service's part of {@code max-registry-bytes} or of {@code max-services}, whichever is larger, in bytes. */
     private long weight() {
         Budget bytes = registry.budgets().bytes();
-        return Math.max(MemoryLimits.of(service), bytes.max() / registry.limits().services());
+        return Math.max(
+                MemoryLimits.of(service), bytes.max() / registry.limits().services());
     }
 }

@@ -83,6 +83,8 @@ public final class ContentReads {
             Caller caller, ConfigVersion version, Supplier<CompletableFuture<T>> source, CompletableFuture<T> content) {
         return content.completeAsync(
                 () -> source.get().join(),
-                store.configs().contents().executorFor(caller.budgetName(), version.digest().length()));
+                store.configs()
+                        .contents()
+                        .executorFor(caller.budgetName(), version.digest().length()));
     }
 }

@@ -96,7 +96,9 @@ public final class Explanations {
                     return consumer(service, view, consumer);
                 })
                 .thenCompose(found -> registry.facts(service)
-                        .thenApplyAsync(all -> new Explainer(registry, all, instance, found, !dnsName.isEmpty()), lane.of(caller.budgetName())))
+                        .thenApplyAsync(
+                                all -> new Explainer(registry, all, instance, found, !dnsName.isEmpty()),
+                                lane.of(caller.budgetName())))
                 .thenCompose(explainer -> {
                     ServiceName source = explainer.source;
                     if (!source.equals(service)) {

@@ -53,7 +53,10 @@ public final class Deregistrations {
         this.loop = registry.shards().get(0).loop();
         this.waitMs = registry.traffic().deregistrationWaitMs();
         this.waiting = new Budget(
-                "waiting deregistrations", MAX_WAITING, registry.limits().memory().share(), "try again later");
+                "waiting deregistrations",
+                MAX_WAITING,
+                registry.limits().memory().share(),
+                "try again later");
         this.rounds = new ConfirmationRounds(propagation, members, loop, waitMs);
     }
 

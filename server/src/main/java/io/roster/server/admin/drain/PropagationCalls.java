@@ -80,7 +80,8 @@ public final class PropagationCalls {
             PollingWait polls = new PollingWait(registry, registry.nowMs() + timeoutMs);
             access.authorize(caller, Role.OPERATE, service, "WaitForPropagation");
             waits.reserve(caller.budgetName(), 1);
-            return awaitInPlace(caller, service, request.getRevision(), timeoutMs).thenCompose(polls::finish);
+            return awaitInPlace(caller, service, request.getRevision(), timeoutMs)
+                    .thenCompose(polls::finish);
         });
     }
 
@@ -117,7 +118,8 @@ public final class PropagationCalls {
      */
     private CompletableFuture<Propagation> awaitInPlace(
             Caller caller, ServiceName service, long revision, long timeoutMs) {
-        return CompletableFuture.completedFuture(revision == 0 ? registry.snapshot(service).revision() : revision)
+        return CompletableFuture.completedFuture(
+                        revision == 0 ? registry.snapshot(service).revision() : revision)
                 .thenCompose(wanted -> await(service, wanted, timeoutMs))
                 .whenComplete((report, failure) -> waits.count(caller.budgetName(), -1));
     }

@@ -138,7 +138,9 @@ public final class RolloutCalls {
     private CompletableFuture<Rollout> get(GetRolloutRequest request, Caller caller) {
         ConfigKey key = authorize(caller, request.getKey(), "Config.GetRollout");
         return statusReads
-                .submit(caller.budgetName(), () -> encoder(caller, rollouts.status(key)).details())
+                .submit(
+                        caller.budgetName(),
+                        () -> encoder(caller, rollouts.status(key)).details())
                 .thenCompose(
                         rollout -> request.getOutdatedClients() && rollout.getState() != Rollout.State.STATE_RUNNING
                                 ? outdated.afterRollout(caller, key).thenApply(rollout::setOutdatedClients)
@@ -180,7 +182,9 @@ public final class RolloutCalls {
                 RolloutStatus started = rollouts.start(permit, publish, steps, criteria, exclusions, requestKey);
                 return withWarnings(encoder(caller, started).details().setCheck(accepted.check()), found);
             };
-            return firstSealed.check(caller, given, publish).thenApplyAsync(passed -> start.get(), changes.of(caller.budgetName()));
+            return firstSealed
+                    .check(caller, given, publish)
+                    .thenApplyAsync(passed -> start.get(), changes.of(caller.budgetName()));
         });
     }
 

@@ -83,7 +83,8 @@ public record ReachedServicesCall(
                 access.readable(caller).and(service -> readable.test(key.in(service.namespace())));
         return shared.call(
                 caller.budgetName(),
-                new Change(key, rule, request.getGray(), request.getDeletion()), found -> response(found, isShown));
+                new Change(key, rule, request.getGray(), request.getDeletion()),
+                found -> response(found, isShown));
     }
 
     private CompletableFuture<Found> find(Change change) {

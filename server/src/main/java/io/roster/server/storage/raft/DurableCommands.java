@@ -199,8 +199,7 @@ public final class DurableCommands {
             return forget(service);
         }
         // It has not ended by itself, so a second removal is an error.
-        return submit(command, request)
-                .thenCompose(removed -> forget(service).handle((done, failure) -> removed));
+        return submit(command, request).thenCompose(removed -> forget(service).handle((done, failure) -> removed));
     }
 
     private CompletableFuture<?> forget(ServiceName service) {

@@ -128,7 +128,10 @@ final class DurableQuota {
         if (command instanceof SwapOverride swap) {
             return Boolean.FALSE.equals(swap.next().values().enabled()) ? swap.key() : null;
         }
-        return command instanceof SetOverride set && Boolean.FALSE.equals(set.patch().enabled()) ? set.key() : null;
+        return command instanceof SetOverride set
+                        && Boolean.FALSE.equals(set.patch().enabled())
+                ? set.key()
+                : null;
     }
 
     private boolean isNew(ServiceName service, DurableUsage more) {

@@ -133,7 +133,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         this.listeners = new ChangeListeners(registry.registry().inheritance()::use);
         this.commands = new ReopeningLog(
                 this::openLog, isOnDisk ? ReopeningLog::thread : name -> MoreExecutors.newDirectExecutorService());
-        this.waiting = new WaitingCommands(commands, registry.registry().limits().memory().share());
+        this.waiting = new WaitingCommands(
+                commands, registry.registry().limits().memory().share());
         this.budgets = new DurableBudgets(registry.registry());
         this.configHistory = configHistory;
         this.clock = registry.registry().clock();
@@ -151,7 +152,9 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
                 waiting,
                 disk);
         this.budget = new HistoryBudget(
-                configHistory.budget(), applier::state, registry.registry().budgets().heap());
+                configHistory.budget(),
+                applier::state,
+                registry.registry().budgets().heap());
         this.reserve =
                 new DiskReserve(disk, applier, commands, budget, () -> write(new ConfigCommand.Batch(List.of()), 0));
         this.log = new LocalLog(disk.directory(), isOnDisk, opener, commands, applier, waiting);
@@ -337,7 +340,8 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
         stored.setRevisionBase(changesSettings && RevisionRanges.isRestored(revision) ? revision : 0)
                 .setAtMs(applier.wallClockMs())
                 .setRequestKey(requestKey);
-        return typed(submit(stored, account.isEmpty() ? Budget.namespace(command.service().namespace()) : account));
+        return typed(submit(
+                stored, account.isEmpty() ? Budget.namespace(command.service().namespace()) : account));
     }
 
     /** Writes a drain command to the Raft log. The future completes when every reader can see the effect. */

@@ -28,7 +28,11 @@ record DurableUsage(
     }
 
     private static long bytesOf(Drain drain) {
-        return Budget.bytes(drain.author(), drain.reason(), drain.selector().value(), drain.scope().toString());
+        return Budget.bytes(
+                drain.author(),
+                drain.reason(),
+                drain.selector().value(),
+                drain.scope().toString());
     }
 
     DurableUsage plus(DurableUsage other) {

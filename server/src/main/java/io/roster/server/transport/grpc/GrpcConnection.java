@@ -273,8 +273,7 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter implement
         UnreadResponses.Connection present = responses;
         if (present == null) {
             present = unread.connection(
-                    account,
-                    channel == null ? "a local client" : String.valueOf(channel.remoteAddress()), this::close);
+                    account, channel == null ? "a local client" : String.valueOf(channel.remoteAddress()), this::close);
             responses = present;
         }
         return present;

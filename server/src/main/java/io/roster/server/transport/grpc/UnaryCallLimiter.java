@@ -75,7 +75,8 @@ record UnaryCallLimiter(boolean isAuthorized, int callsPerSecond, LongAdder runn
                 : whenOver(next.startCall(call, headers), () -> charge.remove(OPEN_CALL_BYTES));
     }
 
-    private <Q, R> ServerCall.Listener<Q> startUnary(Counted<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    private <Q, R> ServerCall.Listener<Q> startUnary(
+            Counted<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         ConnectionMemory.Charge charge = call.connection.charge();
         int authorized = isAuthorized ? 1 : 0;
         ServerCall.Listener<Q> started = next.startCall(call, headers);

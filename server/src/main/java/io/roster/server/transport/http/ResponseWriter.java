@@ -99,7 +99,12 @@ final class ResponseWriter {
      * @return the refusal if there is no memory for a long response, which then was not sent; else null
      */
     @Nullable
-    HttpError send(int status, String type, Body body, UnreadResponses unread, Supplier<UnreadResponses.Connection> newCounter) {
+    HttpError send(
+            int status,
+            String type,
+            Body body,
+            UnreadResponses unread,
+            Supplier<UnreadResponses.Connection> newCounter) {
         ResponseBuffer buffer = new ResponseBuffer(connection.channel().alloc(), newCounter);
         boolean isSent = false;
         try {

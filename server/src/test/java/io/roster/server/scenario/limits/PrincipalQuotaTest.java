@@ -105,7 +105,8 @@ class PrincipalQuotaTest {
     @Test
     void theProblemAndTheMetricNameTheLargestUserBeforeItIsRejected() throws Exception {
         var operator = OperatorGrpc.newBlockingStub(server.as(server.operator));
-        Supplier<List<MemberProblem>> problems = () -> operator.getServer(GetServerRequest.newBuilder().setProblemReport(true).build())
+        Supplier<List<MemberProblem>> problems = () -> operator.getServer(
+                        GetServerRequest.newBuilder().setProblemReport(true).build())
                 .getProblemReport()
                 .getProblemsList();
         for (int i = 0; i < 3; i++) {
@@ -122,7 +123,9 @@ class PrincipalQuotaTest {
         HttpRequest scrape = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/metrics"))
                 .header("Authorization", "Bearer " + server.operator.secret())
                 .build();
-        assertThat(HttpClient.newHttpClient().send(scrape, HttpResponse.BodyHandlers.ofString()).body())
+        assertThat(HttpClient.newHttpClient()
+                        .send(scrape, HttpResponse.BodyHandlers.ofString())
+                        .body())
                 .contains(
                         "roster_budget_used_ratio{budget=\"instances\",user=\"\"} 0.4",
                         "roster_budget_used_ratio{budget=\"instances\",user=\"writer\"} 0.8",

@@ -45,11 +45,10 @@ class DurableQuotaTest {
 
     private final TestNode node = new TestNode(
             1,
-            TestLimits.with(
-                    new OverrideLimits(200, 60_000), new MemoryLimits(1 << 20, 1 << 20, 1 << 24, Budget.MOST)));
+            TestLimits.with(new OverrideLimits(200, 60_000), new MemoryLimits(1 << 20, 1 << 20, 1 << 24, Budget.MOST)));
     private final DurableStore store = DurableStore.inMemory(node.registry(), node.clients());
-    private final DurableCommands commands = new DurableCommands(
-            store, node.registry(), new PrincipalQuota(1, Limits.DEFAULT.instances() / 2, 1, 1));
+    private final DurableCommands commands =
+            new DurableCommands(store, node.registry(), new PrincipalQuota(1, Limits.DEFAULT.instances() / 2, 1, 1));
 
     private int lastPort;
 

@@ -36,7 +36,8 @@ class RequestDecoderTest {
 
     @Test
     void aLargeHeadCountsBeforeItIsComplete() {
-        assertThat(chargeFor("GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(100))).isZero();
+        assertThat(chargeFor("GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(100)))
+                .isZero();
         assertThat(chargeFor("GET /" + "a".repeat(60_000))).isBetween(55_000L, 65_000L);
         assertThat(chargeFor("GET / HTTP/1.1\r\n" + "a:\r\n".repeat(1_000))).isGreaterThan(100_000);
         assertThat(chargeFor(CHUNKED + "0\r\n" + "a:\r\n".repeat(1_000))).isGreaterThan(100_000);

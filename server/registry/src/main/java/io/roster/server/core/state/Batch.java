@@ -362,7 +362,8 @@ final class Batch implements ServiceObserver {
      */
     private boolean publish(ServiceState service, long loggedSinceMs) {
         try {
-            return service.list().publish(service.list().isSubscribedSince(loggedSinceMs) ? logs.maxBytesOf(service) : 0);
+            return service.list()
+                    .publish(service.list().isSubscribedSince(loggedSinceMs) ? logs.maxBytesOf(service) : 0);
         } catch (RuntimeException | Error failure) {
             counters.failures.incrementAndGet();
             log.error("the changes of {} cannot be published; its list will be rebuilt", service.name(), failure);

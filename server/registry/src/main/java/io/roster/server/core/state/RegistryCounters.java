@@ -27,7 +27,6 @@ final class RegistryCounters {
 
     final RegistryBudgets budgets;
 
-
     final AtomicLong heldRemovals = new AtomicLong();
 
     final AtomicLong selfPreservationActivations = new AtomicLong();

@@ -33,8 +33,8 @@ public final class RegistryIndex {
     /**
      * At about 400 bytes for each registration, the hosts take a fifth of a large heap. A larger registry is scanned.
      */
-    private static final long MAX_CLAIMS =
-            TableSize.scaled((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 2_000));
+    private static final long MAX_CLAIMS = TableSize.scaled(
+            (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 2_000));
 
     private final Registry registry;
     private final Map<RegistryShard, ShardIndex> shards = new ConcurrentHashMap<>();

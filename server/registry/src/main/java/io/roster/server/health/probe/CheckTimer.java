@@ -42,7 +42,9 @@ final class CheckTimer {
         public void cancel() {
             isCancelled = true;
             Tick planned = ticks.get(tick);
-            if (planned != null && planned.tasks().remove(this) && planned.tasks().isEmpty()) {
+            if (planned != null
+                    && planned.tasks().remove(this)
+                    && planned.tasks().isEmpty()) {
                 planned.timer().cancel();
                 ticks.remove(tick);
             }

@@ -109,7 +109,9 @@ final class ShardChecks implements CheckListener {
 
     @Override
     public void onRemoved(Registration claim) {
-        ProbeTarget target = targets.isEmpty() ? null : find(claim.service(), claim.instance().key());
+        ProbeTarget target = targets.isEmpty()
+                ? null
+                : find(claim.service(), claim.instance().key());
         if (target != null) {
             // The target refers to the registration, and its next check may be an hour away.
             loop.execute(() -> {

@@ -56,7 +56,7 @@ final class ClientMove {
     }
 
     private final EventLoop loop;
-    
+
     /** Replaced when the stream ends, because it refers to the session, which this object outlasts. */
     private volatile BooleanSupplier isListenDue;
 

@@ -255,7 +255,8 @@ final class FuzzyWatch {
     /** Sends queued batches and changes while the stream can take messages. */
     void send() {
         while (!isClosed && !isSynchronizing && out.isReady()) {
-            EncodedMessage next = batches.isEmpty() ? nextChange() : batches.remove().get();
+            EncodedMessage next =
+                    batches.isEmpty() ? nextChange() : batches.remove().get();
             isInitializing &= !batches.isEmpty();
             if (next == null) {
                 break;

@@ -280,8 +280,8 @@ public final class RequestHandlers {
                     request,
                     service,
                     decoder.instances(request.body().instances),
-                    outcome ->
-                            (client.registrationCount() < before ? confirming(request, service, answer) : answer).done(outcome));
+                    outcome -> (client.registrationCount() < before ? confirming(request, service, answer) : answer)
+                            .done(outcome));
         } else {
             request.response().send(unsupported(request.body().type));
         }

@@ -212,12 +212,13 @@ public final class RegistryCalls {
     private CompletableFuture<Deregistrations.Result> deregisterLease(
             Caller caller, ServiceName service, InstanceKey key, Ack.Level level) {
         UnaryOperator<InstanceKey> listing = each -> registry.instanceNames().meant(service, each, caller.from());
-        return deregistrations.complete(caller, remove(caller, service, claims(service, key, caller, listing), level), () -> {
-            List<ClaimKey> claims = claims(service, key, caller, listing);
-            return Removal.ofReplica(
-                    spellings.hasReplica(service, claims.get(0), InstanceMatch.KEY),
-                    () -> remove(caller, service, claims, level));
-        });
+        return deregistrations.complete(
+                caller, remove(caller, service, claims(service, key, caller, listing), level), () -> {
+                    List<ClaimKey> claims = claims(service, key, caller, listing);
+                    return Removal.ofReplica(
+                            spellings.hasReplica(service, claims.get(0), InstanceMatch.KEY),
+                            () -> remove(caller, service, claims, level));
+                });
     }
 
     private CompletableFuture<Removal> remove(

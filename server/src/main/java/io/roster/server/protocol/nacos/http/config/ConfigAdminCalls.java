@@ -289,7 +289,10 @@ final class ConfigAdminCalls {
 
     /** Runs a step that holds this many bytes of contents at once. */
     private void inTurn(Exchange exchange, long bytes, Runnable step) {
-        store.configs().contents().executorFor(exchange.caller().budgetName(), bytes).execute(() -> exchange.guard(step));
+        store.configs()
+                .contents()
+                .executorFor(exchange.caller().budgetName(), bytes)
+                .execute(() -> exchange.guard(step));
     }
 
     private static LongStream lengths(Stream<ConfigEntry> entries) {
