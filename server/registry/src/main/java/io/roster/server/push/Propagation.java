@@ -18,7 +18,6 @@ import java.util.function.LongSupplier;
 /** Finds out whether the subscribers of this server have a change of a list. Thread: any. */
 public final class Propagation {
 
-    /** Each wait looks at the subscriptions of its service several times a second. */
     /** How often it is checked whether a revision was published or a lost subscriber has returned. */
     private static final long CHECK_MS = 20;
 
