@@ -274,14 +274,22 @@ public final class Lane implements Executor, AutoCloseable {
 
     /** A task that is left here starts when a thread of its caller is free. */
     private @Nullable Task poll() {
+        String caller = nextCaller();
+        if (caller == null) {
+            return null;
+        }
+        Queue<Task> queue = Objects.requireNonNull(queues.remove(caller));
+        Task task = queue.remove();
+        if (!queue.isEmpty()) {
+            queues.put(caller, queue);
+        }
+        return task;
+    }
+
+    private @Nullable String nextCaller() {
         for (String caller : queues.keySet()) {
             if (caller.isEmpty() || Collections.frequency(running.values(), caller) < threadsPerCaller()) {
-                Queue<Task> queue = Objects.requireNonNull(queues.remove(caller));
-                Task task = queue.remove();
-                if (!queue.isEmpty()) {
-                    queues.put(caller, queue);
-                }
-                return task;
+                return caller;
             }
         }
         return null;

@@ -177,7 +177,7 @@ public final class Deregistrations {
         }
         CompletableFuture<Boolean> deadline = new CompletableFuture<>();
         EventLoop.Timer timer = loop.after(waitMs, () -> deadline.complete(false));
-        return CompletableFuture.completedFuture(deadline).thenCompose(work).whenComplete((result, failure) -> {
+        return CompletableFuture.completedFuture(work).thenCompose(start -> start.apply(deadline)).whenComplete((result, failure) -> {
             timer.cancel();
             waiting.count(account, -1);
         });

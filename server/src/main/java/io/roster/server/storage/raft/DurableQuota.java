@@ -97,8 +97,8 @@ final class DurableQuota {
 
     private static <T> CompletableFuture<T> whilePending(
             CompletableFuture<?> written, Supplier<CompletableFuture<T>> write) {
-        return CompletableFuture.completedFuture(written)
-                .thenCompose(admitted -> write.get())
+        return CompletableFuture.completedFuture(write)
+                .thenCompose(Supplier::get)
                 .whenComplete((result, failure) -> written.complete(null));
     }
 

@@ -37,7 +37,7 @@ final class RegistryCounters {
     /** How many services are held that do not exist: they only have subscribers. */
     final AtomicLong awaited = new AtomicLong();
 
-    /** The estimated memory of the services that only have subscribers; {@link #bytes} includes it. */
+    /** The estimated memory of the services that only have subscribers; the registry's budget includes it. */
     final AtomicLong awaitedBytes = new AtomicLong();
 
     /** The part of {@link #awaited} that only has implicit subscribers. */
