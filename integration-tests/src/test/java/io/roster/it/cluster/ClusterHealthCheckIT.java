@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.roster.bench.process.FreePort;
 import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.cluster.ClusterProcesses;
@@ -115,7 +116,10 @@ class ClusterHealthCheckIT {
         int port = FreePort.withNeighbour(0);
         ServerSocket database = listen(port);
         register(port);
-        await().atMost(Timeouts.EVENT).until(() -> isHealthyOn(0) && isHealthyOn(1) && isHealthyOn(2));
+        // Two members suffice for the registration. The third one is unavailable until it has replicated it.
+        await().atMost(Timeouts.PROCESS)
+                .ignoreExceptionsMatching(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE)
+                .until(() -> isHealthyOn(0) && isHealthyOn(1) && isHealthyOn(2));
         int first = responsible();
 
         database.close();
