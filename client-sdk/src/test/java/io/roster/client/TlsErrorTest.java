@@ -68,12 +68,13 @@ final class TlsErrorTest {
                 .tls(file)
                 .timeout(Duration.ofMillis(200))
                 .build()) {
-            // The first calls may time out before the handshake has failed.
+            // The first calls may time out before the handshake has failed, and on a busy machine the handshake too.
             while (true) {
                 RosterException failure = catchThrowableOfType(
                         RosterException.class, () -> client.registerInstance("orders", "10.0.0.7", 1));
                 assertThat(failure.code()).isEqualTo(Code.TIMEOUT);
-                if (String.valueOf(failure.getMessage()).contains("last error")) {
+                String message = String.valueOf(failure.getMessage());
+                if (message.contains("last error") && !message.contains("the handshake timed out")) {
                     return failure;
                 }
             }

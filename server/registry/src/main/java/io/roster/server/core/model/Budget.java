@@ -135,7 +135,9 @@ public final class Budget {
 
     /** The most that a caller may use while the others keep what they have. */
     public long maxOf(String caller) {
-        long left = Math.max(0, max - (used.get() - used(caller)));
+        // A caller can be charged a moment before the total includes its data.
+        long ofOthers = Math.max(0, used.get() - used(caller));
+        long left = Math.max(0, max - ofOthers);
         return hasShare(caller) ? (long) (share * left) : left;
     }
 
