@@ -118,7 +118,8 @@ class ClusterHealthCheckIT {
         register(port);
         // Two members suffice for the registration. The third one is unavailable until it has replicated it.
         await().atMost(Timeouts.PROCESS)
-                .ignoreExceptionsMatching(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE)
+                .ignoreExceptionsMatching(
+                        failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE)
                 .until(() -> isHealthyOn(0) && isHealthyOn(1) && isHealthyOn(2));
         int first = responsible();
 

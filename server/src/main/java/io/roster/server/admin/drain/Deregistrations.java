@@ -177,10 +177,12 @@ public final class Deregistrations {
         }
         CompletableFuture<Boolean> deadline = new CompletableFuture<>();
         EventLoop.Timer timer = loop.after(waitMs, () -> deadline.complete(false));
-        return CompletableFuture.completedFuture(work).thenCompose(start -> start.apply(deadline)).whenComplete((result, failure) -> {
-            timer.cancel();
-            waiting.count(account, -1);
-        });
+        return CompletableFuture.completedFuture(work)
+                .thenCompose(start -> start.apply(deadline))
+                .whenComplete((result, failure) -> {
+                    timer.cancel();
+                    waiting.count(account, -1);
+                });
     }
 
     public long confirmedCount() {
