@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A way in which one team makes the server hold more and more. See {@code budgets.md} beside {@code Budget}. */
+/** A way in which one team makes the server hold more and more. See {@code BUDGETS.md}. */
 enum Pressure {
     CONNECTIONS("bytes of memory", team -> i -> team.client(team.connect())),
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Nothing is taken back from a caller whose share shrinks because the others grow.
  *
  * <p>What stays in memory counts toward {@link #ofHeap one budget}, directly or through a {@link #part} that has a
- * further cap. {@code doc-files/budgets.md} lists everything that requests can make grow, with its bound.
+ * further cap. {@code BUDGETS.md} in this module lists everything that requests can make grow, with its bound.
  */
 public final class Budget {
 
