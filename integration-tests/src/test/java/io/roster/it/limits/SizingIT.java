@@ -24,7 +24,7 @@ class SizingIT {
     }
 
     @Test
-    void aClientTakes15KilobytesAndASubscription170Bytes() throws Exception {
+    void aClientTakes13KilobytesAndASubscription170Bytes() throws Exception {
         int clients = 1_500;
         List<String> services = Pressure.names("service", 50);
         try (Team team = new Team(server, "shop", SmallServer.OPERATOR)) {
@@ -41,14 +41,14 @@ class SizingIT {
             }
             long subscribed = server.liveHeapBytes();
 
-            assertThat(15_000.0 * clients / (connected - empty)).isBetween(0.75, 1.25);
+            assertThat(13_000.0 * clients / (connected - empty)).isBetween(0.75, 1.25);
             assertThat(170.0 * clients * services.size() / (subscribed - connected))
                     .isBetween(0.75, 1.25);
         }
     }
 
     @Test
-    void aNacosClientTakes15KilobytesAndASubscription620Bytes() throws Exception {
+    void aNacosClientTakes13KilobytesAndASubscription620Bytes() throws Exception {
         int clients = 600;
         List<String> services = Pressure.names("service", 15);
         try (Team team = new Team(server, "shop", SmallServer.OPERATOR)) {
@@ -68,7 +68,7 @@ class SizingIT {
             }
             long subscribed = server.liveHeapBytes();
 
-            assertThat(15_000.0 * clients / (connected - empty)).isBetween(0.75, 1.25);
+            assertThat(13_000.0 * clients / (connected - empty)).isBetween(0.75, 1.25);
             assertThat(620.0 * clients * services.size() / (subscribed - connected))
                     .isBetween(0.75, 1.25);
         }
