@@ -19,7 +19,6 @@ import io.roster.server.admin.server.LimitCounters;
 import io.roster.server.admin.server.ServerOperations;
 import io.roster.server.admin.server.ServiceCounters;
 import io.roster.server.admin.services.ServiceOperations;
-import io.roster.server.client.PrincipalQuota;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigStore;
@@ -128,11 +127,10 @@ public final class SharedParts {
         var serviceCounters = new ServiceCounters(
                 registry, node.startupGrace(), node.clients(), fanouts, node.activeChecks(), deregistrations);
         RegistryBudgets ofRegistry = registry.budgets();
-        PrincipalQuota quota = usages.quota();
         budgets = new BudgetReport()
                 .add("memory", ofRegistry::heap)
-                .add("registry", ofRegistry::bytes, quota.registrationBytes())
-                .add("instances", ofRegistry::instances, quota.registrations())
+                .add("registry", ofRegistry::bytes, usages::maxRegistryBytes)
+                .add("instances", ofRegistry::instances, user -> usages.quota().registrations())
                 .add("services", ofRegistry::services)
                 .add("missing-services", ofRegistry::awaited)
                 .add("listeners", limits::listening)

@@ -60,7 +60,7 @@ public class CoreBenchmark {
     /** Registers all instances of the service. */
     @Setup
     public void registerAll() {
-        registry.subscribe(SERVICE, snapshot -> {});
+        registry.listen(SERVICE, snapshot -> {});
         for (int i = 0; i < instances; i++) {
             register(i);
         }

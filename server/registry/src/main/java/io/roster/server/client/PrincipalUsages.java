@@ -32,6 +32,13 @@ public final class PrincipalUsages {
         return quota;
     }
 
+    /** The most of {@code max-registry-bytes} that the cap allows a user. It does not limit an account's services. */
+    public long maxRegistryBytes(String user) {
+        PrincipalUsage usage = byPrincipal.get(user);
+        long ofServices = usage == null ? 0 : budgets.bytes().used(user) - usage.registrationBytes();
+        return Math.min(quota.registrationBytes(), budgets.bytes().max()) + ofServices;
+    }
+
     /** The budget that clients count toward. */
     Budget heap() {
         return budgets.heap();

@@ -351,7 +351,7 @@ public final class Fanout implements SnapshotListener {
                 feed.charges.onFirstExplicit(client.usage());
             }
             try {
-                registry.subscribe(service, isExplicit ? this : implicit);
+                registry.subscribe(service, isExplicit ? this : implicit, client.principal());
             } catch (RegistryException refusal) {
                 feed.charges.onLastExplicit();
                 throw refusal;

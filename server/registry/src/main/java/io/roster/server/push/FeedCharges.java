@@ -5,16 +5,12 @@ package io.roster.server.push;
 import io.roster.server.client.PrincipalUsage;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.MemoryLimits;
-import io.roster.server.core.model.RegistryBudgets;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.outcome.RegistryException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Charges the first subscriber of a {@link ServiceFeed} for the feed and for its service, which the feed keeps in memory
- * even after the last instance has left. Confined to the push loop.
- */
+/** Charges the first subscriber of a {@link ServiceFeed} for the feed. Confined to the push loop. */
 final class FeedCharges {
 
     /** The memory of a feed, by estimate. */
@@ -35,9 +31,7 @@ final class FeedCharges {
 
     /** Counts the feed when it begins, with 1, or ends, with -1. */
     void count(int more) {
-        RegistryBudgets budgets = registry.budgets();
-        budgets.heap().count(payer, more * FEED_BYTES);
-        budgets.charge(payer, 0, more * MemoryLimits.of(service));
+        registry.budgets().heap().count(payer, more * FEED_BYTES);
     }
 
     /**

@@ -38,7 +38,7 @@ final class ServiceFeed {
     /** The partial views; null until there is one. Any thread may read the keys. */
     private volatile @Nullable Map<ViewKey, ViewUse> partialViews;
 
-    /** Who pays for the feed and its service. */
+    /** Who pays for the feed. */
     final FeedCharges charges;
 
     /** How many of the subscriptions are explicit. */

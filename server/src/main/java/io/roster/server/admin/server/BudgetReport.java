@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** Shows how full each budget is, and who uses most of it. Filled while the server starts; afterwards, thread: any. */
@@ -24,7 +25,7 @@ public final class BudgetReport {
      * @param capOfOne a further limit of each named user
      * @param isLasting false if one large request can fill it for a moment, which is no problem
      */
-    private record Entry(String label, Supplier<Budget> budget, long capOfOne, boolean isLasting) {}
+    private record Entry(String label, Supplier<Budget> budget, ToLongFunction<String> capOfOne, boolean isLasting) {}
 
     /** What one user has of a budget, and the most that it may have at present. */
     private record Use(String user, long used, long max) {
@@ -36,18 +37,18 @@ public final class BudgetReport {
 
     /** Adds a budget of what stays until a client or an operator removes it. */
     public BudgetReport add(String label, Supplier<Budget> budget) {
-        return add(label, budget, Long.MAX_VALUE);
+        return add(label, budget, user -> Long.MAX_VALUE);
     }
 
     /** The same with a further limit of each account or namespace. */
-    public BudgetReport add(String label, Supplier<Budget> budget, long capOfOne) {
+    public BudgetReport add(String label, Supplier<Budget> budget, ToLongFunction<String> capOfOne) {
         entries.add(new Entry(label, budget, capOfOne, /* isLasting= */ true));
         return this;
     }
 
     /** Adds a budget of requests or responses that are under way. It has a metric, but no problem. */
     public BudgetReport addTransient(String label, Budget budget) {
-        entries.add(new Entry(label, () -> budget, Long.MAX_VALUE, /* isLasting= */ false));
+        entries.add(new Entry(label, () -> budget, user -> Long.MAX_VALUE, /* isLasting= */ false));
         return this;
     }
 
@@ -85,11 +86,11 @@ public final class BudgetReport {
         return new Use("", budget.used(), budget.max());
     }
 
-    private static Use largest(Budget budget, long capOfOne) {
+    private static Use largest(Budget budget, ToLongFunction<String> capOfOne) {
         Use unnamed = new Use("anonymous or shared", budget.used(""), budget.maxOf(""));
         return budget.byCaller().entrySet().stream()
                 .max(Map.Entry.comparingByValue())
-                .map(each -> new Use(each.getKey(), each.getValue(), Math.min(capOfOne, budget.maxOf(each.getKey()))))
+                .map(each -> new Use(each.getKey(), each.getValue(), Math.min(capOfOne.applyAsLong(each.getKey()), budget.maxOf(each.getKey()))))
                 .filter(named -> named.ratio() >= unnamed.ratio())
                 .orElse(unnamed);
     }

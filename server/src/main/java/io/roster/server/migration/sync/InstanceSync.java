@@ -257,7 +257,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
 
     private WantedReplicas update(List<ClaimView> claims, @Nullable Map<InstanceKey, Instance> theirs) {
         if (!isSubscribed) {
-            registry.subscribe(service, this);
+            registry.subscribe(service, this, "");
             isSubscribed = true;
         }
         Map<InstanceKey, Instance> ours = LocalServices.originals(claims);

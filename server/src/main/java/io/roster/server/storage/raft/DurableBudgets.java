@@ -59,6 +59,7 @@ public final class DurableBudgets {
     /** Counts a change of the stored data. The registry counts the totals of services, instances and their bytes. */
     void countStored(String namespace, DurableUsage more) {
         add(stored, namespace, more);
+        registry.services().move("", owner(namespace), more.services());
         registry.charge(owner(namespace), more.instances(), more.bytes());
         countOverridesAndDrains(owner(namespace), more);
     }

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A namespace gets a share of what the others leave. Only the totals limit a migration, an operator of the whole
  *       server, and a server without authentication.
- *   <li>Writers leave a part of that share to the namespace's operators. {@code --principal-share} caps them too,
- *       except when they disable an instance.
+ *   <li>Writers leave a part of that share to the namespace's operators. What the writer's own account uses counts
+ *       toward it, so that one writer cannot fill two shares. {@code --principal-share} caps them too, except when
+ *       they disable an instance.
  *   <li>What takes an instance out of traffic may use the {@link ReservedPlaces} if it does not fit.
  *   <li>No limit rejects a drain by an operator of the whole server.
  * </ul>
@@ -109,10 +110,10 @@ final class DurableQuota {
         InstanceKey disabled = disabledBy(command);
         try {
             if (by.kind() == Requester.Kind.WRITER) {
-                checkWriter(service, more, disabled != null);
+                checkWriter(service, by.account(), more, disabled != null);
             } else if (by.kind() == Requester.Kind.SERVER && command instanceof SwapOverride && disabled == null) {
                 // A migration and the applications of a server without authentication leave room for operators, too.
-                checkLeavesRoom(budgets.overrides(), service, more.overrides());
+                checkLeavesRoom(budgets.overrides(), service, "", more.overrides());
             }
             check(service.namespace(), more, isNew(service, more), by);
         } catch (RegistryException full) {
@@ -138,7 +139,7 @@ final class DurableQuota {
         return more.services() > 0 && !registry.exists(service);
     }
 
-    private void checkWriter(ServiceName service, DurableUsage more, boolean disables) {
+    private void checkWriter(ServiceName service, String account, DurableUsage more, boolean disables) {
         RegistryBudgets all = registry.budgets();
         String namespace = service.namespace();
         DurableUsage pending = budgets.pending(namespace);
@@ -149,9 +150,10 @@ final class DurableQuota {
             checkCap("max-registry-bytes", all.bytes(), namespace, used.bytes(), more.bytes());
             checkCap("max-overrides", budgets.overrides(), namespace, used.overrides(), more.overrides());
         }
-        checkLeavesRoom(all.services(), service, isNew(service, more) ? 1 + pending.services() : 0);
-        checkLeavesRoom(all.bytes(), service, more.bytes());
-        checkLeavesRoom(budgets.overrides(), service, more.overrides());
+        checkLeavesRoom(all.services(), service, account, isNew(service, more) ? 1 + pending.services() : 0);
+        checkLeavesRoom(all.instances(), service, account, more.instances());
+        checkLeavesRoom(all.bytes(), service, account, more.bytes());
+        checkLeavesRoom(budgets.overrides(), service, "", more.overrides());
     }
 
     private void checkCap(String limit, Budget budget, String namespace, long used, long more) {
@@ -164,9 +166,10 @@ final class DurableQuota {
         }
     }
 
-    private static void checkLeavesRoom(Budget budget, ServiceName service, long more) {
+    private static void checkLeavesRoom(Budget budget, ServiceName service, String account, long more) {
         String owner = DurableBudgets.owner(service.namespace());
-        if (more > 0 && budget.used(owner) + more > Math.ceil(Budget.MOST * budget.maxOf(owner))) {
+        long used = budget.used(owner) + (account.isEmpty() ? 0 : budget.used(account));
+        if (more > 0 && used + more > Math.ceil(Budget.MOST * budget.maxOfGroup(used))) {
             throw budget.rejection(owner);
         }
     }

@@ -56,8 +56,8 @@ class WriterQuotaTest extends Sites {
         "MAX_REGISTRY_BYTES, 60000, disabled",
         "MAX_REGISTRY_BYTES, 60000, persistent",
         "MAX_REGISTRY_BYTES, 60000, ephemeral",
-        "MAX_REGISTRY_BYTES, 120000, services ephemeral",
-        "MAX_REGISTRY_BYTES, 120000, ephemeral services",
+        "MAX_REGISTRY_BYTES, 60000, services ephemeral",
+        "MAX_REGISTRY_BYTES, 60000, ephemeral services",
         "MAX_SERVICES, 40, services ephemeral",
         "MAX_SERVICES, 40, ephemeral persistent",
         "MAX_INSTANCES, 40, persistent ephemeral",
@@ -71,9 +71,9 @@ class WriterQuotaTest extends Sites {
             fill(site, kind);
         }
 
-        assertThat(send(site, OTHER, "POST" + INSTANCE + "namespaceId=dev&serviceName=cart&port=999"))
+        assertThat(send(site, OTHER, "POST" + INSTANCE + "serviceName=cart&port=999"))
                 .startsWith(OK);
-        assertThat(send(site, ADMIN, "PUT" + INSTANCE + "namespaceId=dev&serviceName=cart&port=999&weight=2"))
+        assertThat(send(site, ADMIN, "PUT" + INSTANCE + "serviceName=cart&port=999&weight=2"))
                 .startsWith(OK);
         assertThat(send(site, ADMIN, "POST /nacos/v1/ns/service?serviceName=stock"))
                 .startsWith(OK);
@@ -144,7 +144,7 @@ class WriterQuotaTest extends Sites {
                 .token(ADMIN, "admin", "operate *")
                 .token(TEAM, "team", "operate public")
                 .token(SHOP, "shop", "write public shop")
-                .token(OTHER, "other", "write *")
+                .token(OTHER, "other", "write public")
                 .in(folder.resolve("users.json"));
         Site site = site("data", Map.of(Setting.USERS, users, limit, value)).as(ADMIN);
         site.awaitDurableData();
@@ -158,7 +158,7 @@ class WriterQuotaTest extends Sites {
         do {
             response = send(site, SHOP, request(kind, ++sent));
         } while (response.startsWith(OK) && sent < 200);
-        assertThat(response).containsPattern("^HTTP/1.1 (429|503)").contains("limit of");
+        assertThat(response).containsPattern("^HTTP/1.1 (429|503)").containsPattern("principal-share|of (shop|namespace public): limit of");
         return sent - 1;
     }
 

@@ -135,10 +135,19 @@ public final class Budget {
 
     /** The most that a caller may use while the others keep what they have. */
     public long maxOf(String caller) {
-        // A caller can be charged a moment before the total includes its data.
-        long ofOthers = Math.max(0, used.get() - used(caller));
-        long left = Math.max(0, max - ofOthers);
+        long left = leftFor(used(caller));
         return hasShare(caller) ? (long) (share * left) : left;
+    }
+
+    /** The most that several named callers may use together, if they have one share among them. */
+    public long maxOfGroup(long usedByGroup) {
+        return (long) (share * leftFor(usedByGroup));
+    }
+
+    private long leftFor(long own) {
+        // A caller can be charged a moment before the total includes its data.
+        long ofOthers = Math.max(0, used.get() - own);
+        return Math.max(0, max - ofOthers);
     }
 
     /**

@@ -293,17 +293,19 @@ public final class Registry {
     /**
      * Calls a listener with the service's list now and with every later one. The service need not exist.
      *
-     * @throws RegistryException RESOURCE_EXHAUSTED if the server holds too many services
+     * @param account is charged for the service while it does not exist; may be empty
+     * @throws RegistryException RESOURCE_EXHAUSTED if there is no room for the service
      */
-    public void subscribe(ServiceName service, SnapshotListener listener) {
-        shardOf(service).services().checkRoomForSubscriber(service, listener);
-        listen(service, listener);
+    public void subscribe(ServiceName service, SnapshotListener listener, String account) {
+        RegistryShard shard = shardOf(service);
+        shard.services().checkRoomForSubscriber(service, listener, account);
+        shard.loop().run(() -> shard.subscribe(service, listener, account, inheritance));
     }
 
-    /** The same without a limit. */
+    /** The same without a limit or a charge. */
     public void listen(ServiceName service, SnapshotListener listener) {
         RegistryShard shard = shardOf(service);
-        shard.loop().run(() -> shard.subscribe(service, listener, inheritance));
+        shard.loop().run(() -> shard.subscribe(service, listener, "", inheritance));
     }
 
     /** Ends {@link #subscribe}. */

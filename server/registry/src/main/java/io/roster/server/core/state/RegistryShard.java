@@ -191,10 +191,11 @@ public final class RegistryShard {
     }
 
     /** Adds a listener to a service, and passes it the current list; see {@link Registry#subscribe}. */
-    void subscribe(ServiceName name, SnapshotListener listener, Inheritance inheritance) {
+    void subscribe(ServiceName name, SnapshotListener listener, String account, Inheritance inheritance) {
         assert loop.inLoop();
         ServiceState service = state.services.hold(name);
         service.list().listeners().add(listener);
+        state.services.onSubscriber(service, account);
         state.services.onListeners(service);
         inheritance.follow(this, service);
         listener.onSnapshot(inheritance.orInherited(service.list().snapshot()));

@@ -4,7 +4,6 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.listener.ServiceNamesListener;
 import io.roster.server.core.listener.SnapshotListener;
-import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.Drain;
 import io.roster.server.core.model.Limits;
 import io.roster.server.core.model.MemoryLimits;
@@ -23,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The services that a shard holds in memory, and the names of those that exist. A service that only has subscribers is
- * held but does not exist.
+ * held but does not exist. An existing service is charged to the account whose registration has created it, and any other
+ * one to a subscriber.
  *
  * <p>Thread: the shard's loop, except where a method says otherwise.
  */
@@ -105,9 +105,9 @@ final class ServiceDirectory {
      *
      * @throws RegistryException RESOURCE_EXHAUSTED if there is none
      */
-    void checkRoom(ServiceName name) {
+    void checkRoom(ServiceName name, String account) {
         if (!services.containsKey(name)) {
-            counters.budgets.check(Budget.namespace(name.namespace()), 1, 0, MemoryLimits.of(name));
+            counters.budgets.check(account, 1, 0, MemoryLimits.of(name));
         }
     }
 
@@ -117,11 +117,11 @@ final class ServiceDirectory {
      *
      * @throws RegistryException RESOURCE_EXHAUSTED if there is no room
      */
-    void checkRoomForSubscriber(ServiceName name, SnapshotListener listener) {
+    void checkRoomForSubscriber(ServiceName name, SnapshotListener listener, String account) {
         if (services.containsKey(name)) {
             return;
         }
-        checkRoom(name);
+        checkRoom(name, account);
         long maxServices = Math.max(1, limits.services() / RegistryBudgets.AWAITED_PART);
         long maxBytes = limits.memory().registryBytes() / RegistryBudgets.AWAITED_PART;
         if (counters.awaited.get() - (listener.isImplicit() ? 0 : counters.implicit.get()) >= maxServices) {
@@ -136,8 +136,16 @@ final class ServiceDirectory {
     }
 
     private void count(ServiceName name, int more) {
-        counters.budgets.services().count(Budget.namespace(name.namespace()), more);
+        counters.budgets.services().count("", more);
         counters.budgets.bytes().count("", more * MemoryLimits.of(name));
+    }
+
+    private void charge(ServiceState service, String account) {
+        if (!account.equals(service.payer)) {
+            counters.budgets.services().move(service.payer, account, 1);
+            counters.budgets.bytes().move(service.payer, account, MemoryLimits.of(service.name()));
+            service.payer = account;
+        }
     }
 
     private void countAwaited(ServiceState service, int more) {
@@ -151,6 +159,16 @@ final class ServiceDirectory {
     private void countImplicit(ServiceState service, int more) {
         counters.implicit.addAndGet(more);
         counters.implicitBytes.addAndGet(more * MemoryLimits.of(service.name()));
+    }
+
+    /** An account has subscribed to a service. */
+    void onSubscriber(ServiceState service, String account) {
+        if (!account.isEmpty()) {
+            service.subscriber = account;
+            if (!service.listed) {
+                charge(service, account);
+            }
+        }
     }
 
     /** A service has gained or lost a listener. */
@@ -184,10 +202,15 @@ final class ServiceDirectory {
         return ServiceSnapshot.empty(name, epoch, revisionFloor, publishedFloorMs, validFloorMs);
     }
 
-    /** Adds a service to the names of existing services; has no effect if it is there already. */
-    void list(ServiceState service) {
+    /**
+     * Adds a service to the names of existing services; has no effect if it is there already.
+     *
+     * @param creator the account that is charged for it; empty for replicas and durable data
+     */
+    void list(ServiceState service, String creator) {
         if (!service.listed) {
             service.listed = true;
+            charge(service, creator);
             countAwaited(service, -1);
             names.add(service.name());
             namesListeners.forEach(listener -> listener.onListed(service.name()));
@@ -198,6 +221,7 @@ final class ServiceDirectory {
     void unlist(ServiceState service) {
         if (service.listed) {
             service.listed = false;
+            charge(service, service.subscriber);
             countAwaited(service, 1);
             names.remove(service.name());
             namesListeners.forEach(listener -> listener.onUnlisted(service.name()));
@@ -216,6 +240,7 @@ final class ServiceDirectory {
         validFloorMs = Math.max(validFloorMs, service.list().snapshot().validFromMs());
         boolean wasHeld = services.remove(service.name(), service);
         if (wasHeld) {
+            charge(service, "");
             count(service.name(), -1);
             if (!service.listed) {
                 countAwaited(service, -1);

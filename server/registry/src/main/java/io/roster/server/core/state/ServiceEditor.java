@@ -68,13 +68,10 @@ final class ServiceEditor implements EditableService {
         return state == null ? ServiceSettings.DEFAULT : state.settings();
     }
 
-    /** The service; it is added if it is not held and the limit allows one more. */
+    /** The service; it is added if it is not held. */
     private ServiceState held() {
         ServiceState present = state;
         if (present == null) {
-            if (isLimited) {
-                shard.services.checkRoom(name);
-            }
             present = shard.services.hold(name);
             state = present;
         }
@@ -84,8 +81,12 @@ final class ServiceEditor implements EditableService {
     @Override
     public void register(List<RegistrationRequest> given) {
         List<RegistrationRequest> requests = shard.addresses.corrected(settings(), given);
+        String account = requests.isEmpty() ? "" : requests.get(0).client().principal();
         if (isLimited) {
             shard.claims.check(name, state, requests);
+            if (state == null) {
+                shard.services.checkRoom(name, account);
+            }
         }
         ServiceState service = held();
         shard.remoteClaims.refuseIfLate(service, requests);
@@ -99,7 +100,7 @@ final class ServiceEditor implements EditableService {
         if (service.hasLeases()) {
             shard.heartbeats.services().add(service);
         }
-        shard.services.list(service);
+        shard.services.list(service, account);
     }
 
     /** A request without the slow start and the sent address that its client has copied from a list. */
@@ -331,7 +332,7 @@ final class ServiceEditor implements EditableService {
             }
         }
         if (service.exists()) {
-            shard.services.list(service);
+            shard.services.list(service, "");
         }
     }
 
@@ -339,7 +340,7 @@ final class ServiceEditor implements EditableService {
         ServiceState service = held();
         shard.remoteClaims.apply(service, change);
         if (service.exists()) {
-            shard.services.list(service);
+            shard.services.list(service, "");
         }
     }
 

@@ -77,6 +77,12 @@ public final class ServiceState {
     /** Whether the service is in the shard's list of names. */
     boolean listed;
 
+    /** The account that is charged for it, or empty. Only {@link ServiceDirectory} sets it. */
+    String payer = "";
+
+    /** The account that pays while only subscribers keep it. Only {@link ServiceDirectory} sets it. */
+    String subscriber = "";
+
     /** Whether it has listeners, and only implicit ones. Only {@link ServiceDirectory} sets it. */
     boolean isImplicit;
 

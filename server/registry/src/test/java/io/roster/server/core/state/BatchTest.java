@@ -67,7 +67,7 @@ class BatchTest {
     @Test
     void listsArriveInOrderIfAnAcknowledgementLeadsToManyChanges() {
         List<Long> revisions = new ArrayList<>();
-        node.registry().subscribe(InstanceText.service("orders"), list -> revisions.add(list.revision()));
+        node.registry().listen(InstanceText.service("orders"), list -> revisions.add(list.revision()));
         StreamClient provider = node.provider("a");
         provider.registers("orders", List.of(InstanceText.at("10.0.0.1:80")), () -> {
             for (int i = 0; i < 2 * Batch.LARGE; i++) {
