@@ -17,13 +17,18 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A server with a heap of 128 MiB, on which one team takes all that it can get while another one works. */
 @Tag("limits")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BudgetsIT {
 
     /** A configuration of the greedy team with 4 MiB. */
@@ -68,25 +73,83 @@ class BudgetsIT {
         server.close();
     }
 
+    @Order(1)
     @ParameterizedTest
     @EnumSource
     void oneTeamIsRejectedAndTheOtherOneWorks(Pressure pressure) throws Exception {
         try (Team greedy = new Team(server, "greedy", GREEDY)) {
-            Pressure.Push push = pressure.start(greedy);
-            push.push(0);
-            assertThatThrownBy(() -> {
-                        for (int i = 1; i < MAX_PUSHES; i++) {
-                            push.push(i);
-                        }
-                    })
-                    .isInstanceOf(Team.RejectedException.class)
-                    .message()
-                    .containsPattern(pressure.limit());
-
+            pushUntilRejected(pressure.start(greedy), pressure.limit());
             work();
         }
         assertThat(server.errors()).isEmpty();
         awaitIdle();
+    }
+
+    /** It runs last, because configurations stay in the history when they are deleted. */
+    @Order(2)
+    @Test
+    void allBudgetsAndTablesFitIntoTheHeapTogether() throws Exception {
+        fillTablesOfThePast();
+        try (Team greedy = new Team(server, "greedy", GREEDY)) {
+            for (int i = 0; i < 20; i++) {
+                publish(greedy, "cached" + i, i + "x".repeat(1 << 20));
+                greedy.call("Config/Get", "{'key':{'namespace':'$','dataId':'cached" + i + "'}}");
+            }
+            pushUntilRejected(
+                    i -> {
+                        String key = "'key':{'namespace':'$','dataId':'rolled" + i + "'}";
+                        greedy.call("Config/Publish", "{" + key + ",'content':'a'}");
+                        greedy.call("Config/StartRollout", "{'publish':{" + key + ",'content':'b'},'steps':'1%:1h'}");
+                    },
+                    "rollouts");
+            String rule = "'rule':{'addresses':'" + "1.1.1.1,".repeat(4_000) + "'}";
+            pushUntilRejected(
+                    i -> greedy.call(
+                            "Config/Publish",
+                            "{'key':{'namespace':'$','dataId':'gray" + i + "'},'content':'a','gray':'g'," + rule + "}"),
+                    "max-held-bytes|configurations");
+            for (Pressure each : List.of(
+                    Pressure.INSTANCES,
+                    Pressure.SUBSCRIPTIONS,
+                    Pressure.LARGE_STALLED_REQUESTS,
+                    Pressure.UNREAD_RESPONSES)) {
+                pushUntilRejected(each.start(greedy), each.limit());
+            }
+
+            work();
+            // The collector needs room, too.
+            assertThat(server.liveHeapBytes()).isLessThan(105L << 20);
+        }
+        assertThat(server.errors()).isEmpty();
+    }
+
+    /** Clients come and go, with more long names than the server remembers. */
+    private static void fillTablesOfThePast() throws Exception {
+        List<String> services = Pressure.names("s".repeat(500), 100);
+        for (int i = 0; i < 60; i++) {
+            try (Team greedy = new Team(server, "greedy", GREEDY)) {
+                Team.Client client = greedy.client(greedy.connect());
+                client.subscribe(services);
+                for (String service : services) {
+                    client.register(service, Pressure.instances(i, 5, "m".repeat(1_000)));
+                }
+                for (String missing : Pressure.names(i + "s".repeat(500), 80)) {
+                    greedy.nacos("GET /v1/ns/instance/list?serviceName=" + missing);
+                }
+            }
+        }
+    }
+
+    private static void pushUntilRejected(Pressure.Push push, String limit) throws Exception {
+        push.push(0);
+        assertThatThrownBy(() -> {
+                    for (int i = 1; i < MAX_PUSHES; i++) {
+                        push.push(i);
+                    }
+                })
+                .isInstanceOf(Team.RejectedException.class)
+                .message()
+                .containsPattern(limit);
     }
 
     private static void work() throws Exception {

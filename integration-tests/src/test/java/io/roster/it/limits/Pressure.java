@@ -3,15 +3,14 @@
 package io.roster.it.limits;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.roster.it.fixture.nacos.NacosPayload;
-import io.roster.proto.nacos.Payload;
 import io.roster.proto.v1.ConfigSelector;
 import io.roster.proto.v1.Instance;
 import io.roster.proto.v1.WaitForPropagationRequest;
 import io.roster.proto.v1.WatchConfigsRequest;
+import io.roster.proto.xds.AggregatedDiscoveryServiceGrpc;
+import io.roster.proto.xds.DiscoveryRequest;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -43,16 +42,16 @@ enum Pressure {
         return i -> team.client(port).subscribe(names(i + "x".repeat(400), 200));
     }),
 
-    NACOS_CLIENTS("bytes of memory", team -> i -> subscribeWithNacos(team, nacosSession(team), "orders", "")),
+    NACOS_CLIENTS("bytes of memory", team -> i -> new NacosSession(team).subscribe("orders", "")),
 
     NACOS_SUBSCRIPTIONS("bytes of memory", team -> {
-        List<GrpcPort> sessions = new ArrayList<>();
+        List<NacosSession> sessions = new ArrayList<>();
         String clusters = String.join(",", names("c".repeat(60), 60));
         return i -> {
             if (i % 500 == 0) {
-                sessions.add(nacosSession(team));
+                sessions.add(new NacosSession(team));
             }
-            subscribeWithNacos(team, sessions.get(i / 500), "service" + i % 500, clusters);
+            sessions.get(i / 500).subscribe("service" + i % 500, clusters);
         };
     }),
 
@@ -80,6 +79,34 @@ enum Pressure {
         };
     }),
 
+    NACOS_LISTENERS(
+            "names that clients listen to", team -> i -> new NacosSession(team).listen(names(i + "x".repeat(200), 500))),
+    FUZZY_WATCHES("names that clients listen to", team -> i -> {
+        NacosSession session = new NacosSession(team);
+        for (String pattern : names("*", 20)) {
+            session.watch("ConfigFuzzyWatchRequest", pattern);
+        }
+    }),
+    PATTERNS_OF_SERVICES(
+            "pattern count is over limit",
+            team -> i -> new NacosSession(team).watch("NamingFuzzyWatchRequest", i + "*")),
+    LONG_POLLS("names that clients listen to", Pressure::polls),
+    XDS_RESOURCES("names that clients listen to|bytes of memory", team -> {
+        GrpcPort port = team.connect();
+        return i -> {
+            DiscoveryRequest request = DiscoveryRequest.newBuilder()
+                    .setTypeUrl("type.googleapis.com/envoy.config.listener.v3.Listener")
+                    .addAllResourceNames(names(team.name() + "/G/" + i + "x".repeat(200), 500))
+                    .build();
+            String method = AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod()
+                    .getFullMethodName();
+            Team.first(team.start(port, method, request.toByteString()));
+        };
+    }),
+    VIEWS("views of", team -> {
+        GrpcPort port = team.connect();
+        return i -> team.client(port).subscribe("orders", "cluster" + i);
+    }),
     INSTANCES("registry.bytes", team -> {
         GrpcPort port = team.connect();
         return i -> team.client(port).register("orders", instances(i, 20, "m".repeat(10_000)));
@@ -137,7 +164,13 @@ enum Pressure {
         };
     }),
 
-    UNREAD_RESPONSES("max-unread-bytes", Pressure::unread),
+    CONSOLE_PAGES("open pages", team -> unread(team, "GET /ui/events?service=orders&namespace=" + team.name())),
+    UNREAD_RESPONSES(
+            "max-unread-bytes",
+            team -> unread(
+                    team,
+                    "GET /nacos/v1/cs/configs?group=DEFAULT_GROUP&tenant=" + team.name() + "&dataId="
+                            + BudgetsIT.LARGE)),
 
     LARGE_STALLED_REQUESTS("max-partial-message-bytes", team -> stalled(team, 1 << 20)),
 
@@ -195,37 +228,9 @@ enum Pressure {
         team.onClose(() -> team.call("Drains/Undrain", selector + "}"));
     }
 
-    static GrpcPort nacosSession(Team team) throws Exception {
-        GrpcPort port = team.connect();
-        GrpcPort.Started session = team.start(
-                port, "BiRequestStream/requestBiStream", NacosPayload.setup().toByteString());
-        session.onNext = push -> NacosRequests.acknowledge(session, push);
-        Team.first(session);
-        return port;
-    }
-
-    static void subscribeWithNacos(Team team, GrpcPort session, String service, String clusters) throws Exception {
-        ObjectNode body = JsonNodeFactory.instance
-                .objectNode()
-                .put("namespace", team.name())
-                .put("groupName", "DEFAULT_GROUP")
-                .put("serviceName", service)
-                .put("clusters", clusters)
-                .put("subscribe", true);
-        Payload.Builder request = NacosPayload.of("SubscribeServiceRequest", body).toBuilder();
-        request.getMetadataBuilder().putHeaders("accessToken", team.token().secret());
-        String response = NacosPayload.body(Payload.parseFrom(team.first(session, "Request/request", request.build())))
-                .toString();
-        if (!response.contains("\"success\":true")) {
-            throw new Team.RejectedException(response);
-        }
-    }
-
-    private static Push unread(Team team) {
-        String route =
-                "GET /nacos/v1/cs/configs?group=DEFAULT_GROUP&tenant=" + team.name() + "&dataId=" + BudgetsIT.LARGE;
+    private static Push unread(Team team, String route) {
         return i -> {
-            Socket socket = team.begin(route, 0, 0);
+            Socket socket = team.begin(route, "", 0, "");
             String status = new String(socket.getInputStream().readNBytes("HTTP/1.1 200".length()), UTF_8);
             if (!status.endsWith("200")) {
                 throw new Team.RejectedException(status + rest(socket));
@@ -237,16 +242,34 @@ enum Pressure {
         List<Socket> sockets = new ArrayList<>();
         return i -> {
             try {
-                sockets.add(team.begin("POST /roster.v1.Config/Publish", bytes, bytes - 1));
+                sockets.add(team.begin("POST /roster.v1.Config/Publish", "Content-Type: application/json\r\n", bytes, " ".repeat(bytes - 1)));
             } catch (SocketException closedEarly) {
                 // The error of a later request names the limit.
             }
-            for (Socket socket : sockets) {
-                if (socket.getInputStream().available() > 0) {
-                    throw new Team.RejectedException(rest(socket));
-                }
-            }
+            checkUnanswered(sockets);
         };
+    }
+
+    private static Push polls(Team team) {
+        List<Socket> sockets = new ArrayList<>();
+        String headers = "Content-Type: application/x-www-form-urlencoded\r\nLong-Pulling-Timeout: 60000\r\n";
+        return i -> {
+            String form = names(i + "x".repeat(200), 100).stream()
+                    .map(dataId -> dataId + "%02G%02%02" + team.name() + "%01")
+                    .collect(joining("", "Listening-Configs=", ""));
+            sockets.add(team.begin("POST /nacos/v1/cs/configs/listener", headers, form.length(), form));
+            // A round trip keeps the polls from arriving faster than the server reads them.
+            team.nacos("GET /v1/ns/instance/list?serviceName=orders");
+            checkUnanswered(sockets);
+        };
+    }
+
+    private static void checkUnanswered(List<Socket> sockets) throws IOException {
+        for (Socket socket : sockets) {
+            if (socket.getInputStream().available() > 0) {
+                throw new Team.RejectedException(rest(socket));
+            }
+        }
     }
 
     private static String rest(Socket socket) throws IOException {

@@ -53,17 +53,17 @@ class SizingIT {
         List<String> services = Pressure.names("service", 15);
         try (Team team = new Team(server, "shop", SmallServer.OPERATOR)) {
             // The first one loads the classes.
-            Pressure.subscribeWithNacos(team, Pressure.nacosSession(team), "first", "");
+            new NacosSession(team).subscribe("first", "");
             long empty = server.liveHeapBytes();
-            List<GrpcPort> all = new ArrayList<>();
+            List<NacosSession> all = new ArrayList<>();
             for (int i = 0; i < clients; i++) {
-                all.add(Pressure.nacosSession(team));
-                Pressure.subscribeWithNacos(team, all.get(i), "first", "");
+                all.add(new NacosSession(team));
+                all.get(i).subscribe("first", "");
             }
             long connected = server.liveHeapBytes();
-            for (GrpcPort session : all) {
+            for (NacosSession session : all) {
                 for (String service : services) {
-                    Pressure.subscribeWithNacos(team, session, service, "");
+                    session.subscribe(service, "");
                 }
             }
             long subscribed = server.liveHeapBytes();

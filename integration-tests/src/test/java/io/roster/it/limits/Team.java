@@ -94,8 +94,8 @@ final class Team implements AutoCloseable {
         }
     }
 
-    /** Sends the head of a request and some bytes of its body, and reads nothing. */
-    Socket begin(String route, int length, int sent) throws IOException {
+    /** Sends the head of a request with further header lines, and all or a part of its body. It reads nothing. */
+    Socket begin(String route, String headers, int length, String sent) throws IOException {
         Socket socket = new Socket();
         onClose(socket::close);
         socket.setReceiveBufferSize(4_096);
@@ -103,8 +103,8 @@ final class Team implements AutoCloseable {
         socket.connect(new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), server.http().port()));
         String head = route + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + token.secret()
-                + "\r\nContent-Type: application/json\r\nContent-Length: " + length + "\r\n\r\n";
-        socket.getOutputStream().write((head + " ".repeat(sent)).getBytes(UTF_8));
+                + "\r\n" + headers + "Content-Length: " + length + "\r\n\r\n";
+        socket.getOutputStream().write((head + sent).getBytes(UTF_8));
         return socket;
     }
 
@@ -169,6 +169,12 @@ final class Team implements AutoCloseable {
                         return message;
                     })
                     .toList());
+        }
+
+        void subscribe(String service, String cluster) throws Exception {
+            ClientMessage.Builder message = ClientMessage.newBuilder();
+            message.getSubscribeBuilder().setService(service(service)).getViewBuilder().addClusters(cluster);
+            request(List.of(message));
         }
 
         private void request(List<ClientMessage.Builder> messages) throws Exception {
