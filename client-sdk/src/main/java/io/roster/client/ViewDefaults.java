@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import io.roster.client.internal.lookup.LocalView;
 import io.roster.client.internal.lookup.Weights;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +18,7 @@ final class ViewDefaults {
         if (view.healthyOnly() && !areHealthy) {
             return List.of();
         }
-        return selected.stream()
-                .filter(each -> view.clusters().isEmpty() || view.clusters().contains(each.cluster()))
-                .toList();
+        return LocalView.matching(selected, view);
     }
 
     static Optional<Instance> chooseAtRandom(List<Instance> healthy) {

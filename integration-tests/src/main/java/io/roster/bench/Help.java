@@ -14,6 +14,7 @@ final class Help {
               config-reads         Requests for one configuration each.
               fanout, configs      One change to many subscribers or listeners. The next
                                    follows when all have it.
+              fanout-views         The same as fanout, with 20 views by metadata.
               churn                Push latency at a fixed rate of changes. It checks every
                                    update and the final lists.
               streams              A short run of churn with 5,000 streams.

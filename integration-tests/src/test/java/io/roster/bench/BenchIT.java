@@ -74,7 +74,7 @@ class BenchIT {
 
         for (String series : List.of("server", "baseline")) {
             for (String figure :
-                    List.of("TIME", "CHOICE_UNSUBSCRIBED", "CHOICE_1000_CONCURRENT", "PUSH_CPU", "JOIN_CPU")) {
+                    List.of("TIME", "CHOICE_UNSUBSCRIBED", "CHOICE_1000_CONCURRENT", "CHOICE_BY_METADATA", "PUSH_CPU", "JOIN_CPU")) {
                 assertThat(rounds(result.path(series), figure)).hasSize(ROUNDS).allMatch(value -> value > 0);
             }
         }
@@ -89,7 +89,7 @@ class BenchIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"register", "fanout", "durable"})
+    @ValueSource(strings = {"register", "fanout", "fanout-views", "durable"})
     void eachRoundHasOperations(String workload) throws IOException, InterruptedException {
         assertThat(rounds(runOne(workload).path("server"), "RATE")).hasSize(ROUNDS);
     }

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the target of a channel asks for.
@@ -18,6 +20,10 @@ import java.util.Map;
  */
 record Target(ServiceName service, View view, String preferredCluster) {
     private static final List<String> PARAMETERS = List.of("namespace", "group", "cluster", "prefer", "healthy");
+
+    // These are followed by a key.
+    private static final String METADATA = "metadata.";
+    private static final String PREFER_METADATA = "prefer-metadata.";
 
     /**
      * Reads a target.
@@ -37,11 +43,33 @@ record Target(ServiceName service, View view, String preferredCluster) {
         String group = parameters.getOrDefault("group", ServiceName.DEFAULT_GROUP);
         String name = path.substring(1);
         String namespace = parameters.get("namespace");
-        String clusters = parameters.getOrDefault("cluster", "");
         return new Target(
                 namespace == null ? ServiceName.of(group, name) : ServiceName.of(namespace, group, name),
-                new View(clusters.isEmpty() ? List.of() : List.of(clusters.split(",", -1)), healthy.equals("true")),
+                view(uri, parameters, healthy.equals("true")),
                 parameters.getOrDefault("prefer", ""));
+    }
+
+    private static View view(URI uri, Map<String, String> parameters, boolean isHealthyOnly) {
+        String clusters = parameters.getOrDefault("cluster", "");
+        View view = new View(clusters.isEmpty() ? List.of() : List.of(clusters.split(",", -1)), isHealthyOnly);
+        Map<String, String> required = entries(parameters, METADATA);
+        Map<String, String> preferred = entries(parameters, PREFER_METADATA);
+        if (!required.isEmpty() && !preferred.isEmpty()) {
+            throw new IllegalArgumentException(uri + " (expected: either " + METADATA + "KEY or " + PREFER_METADATA + "KEY)");
+        }
+        return preferred.isEmpty() ? view.withMetadata(required) : view.withPreferredMetadata(preferred);
+    }
+
+    private static Map<String, String> entries(Map<String, String> parameters, String prefix) {
+        return parameters.entrySet().stream()
+                .filter(each -> each.getKey().startsWith(prefix))
+                .collect(Collectors.toMap(each -> each.getKey().substring(prefix.length()), Map.Entry::getValue));
+    }
+
+    private static boolean isKnown(String name) {
+        return PARAMETERS.contains(name)
+                || Stream.of(METADATA, PREFER_METADATA)
+                        .anyMatch(prefix -> name.startsWith(prefix) && !name.equals(prefix));
     }
 
     private static Map<String, String> parameters(URI uri) {
@@ -50,11 +78,11 @@ record Target(ServiceName service, View view, String preferredCluster) {
         for (String parameter : query == null ? new String[0] : query.split("&", -1)) {
             int equals = parameter.indexOf('=');
             String name = equals < 0 ? parameter : parameter.substring(0, equals);
-            if (equals < 0 || !PARAMETERS.contains(name)) {
+            if (equals < 0 || !isKnown(name)) {
                 throw new IllegalArgumentException(
-                        uri + ": " + parameter + " (expected: NAME=VALUE with one of " + PARAMETERS + ")");
+                        uri + ": " + parameter + " (expected: NAME=VALUE with one of " + PARAMETERS + ", " + METADATA + "KEY or " + PREFER_METADATA + "KEY)");
             }
-            parameters.put(name, URLDecoder.decode(parameter.substring(equals + 1), StandardCharsets.UTF_8));
+            parameters.put(URLDecoder.decode(name, StandardCharsets.UTF_8), URLDecoder.decode(parameter.substring(equals + 1), StandardCharsets.UTF_8));
         }
         return parameters;
     }

@@ -10,6 +10,7 @@ import io.roster.client.View;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,14 @@ class TargetTest {
                         ServiceName.of("shop", "east", "com.x:Orders"), new View(List.of("a", "b"), false), "a&b"));
     }
 
+    @Test
+    void metadataIsRequiredOrPreferred() {
+        assertThat(of("roster:///orders?metadata.version=v2&metadata.a%20b.c=d%26").view())
+                .isEqualTo(View.healthy().withMetadata(Map.of("version", "v2", "a b.c", "d&")));
+        assertThat(of("roster:///orders?cluster=a&prefer-metadata.version=v2").view())
+                .isEqualTo(new View(List.of("a"), true).withPreferredMetadata(Map.of("version", "v2")));
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ' ',
@@ -45,6 +54,8 @@ class TargetTest {
                 "roster:///orders/more (expected:",
                 "roster:///orders?group group",
                 "roster:///orders?groups=east groups=east",
+                "roster:///orders?metadata.=v2 metadata.=v2",
+                "roster:///orders?metadata.a=1&prefer-metadata.b=2 either",
                 "roster:///orders?healthy=yes healthy=yes"
             })
     void aMalformedTargetNamesTheFaultAndWhatIsExpected(String target, String fault) {

@@ -61,7 +61,8 @@ public final class Application {
         return switch (words[0]) {
             case "subscribe" -> subscribe(words[1]);
             case "await" -> awaitList(words[1]);
-            case "choose" -> nanosPerChoice(words[1], Integer.parseInt(words[2]), Long.parseLong(words[3]));
+            case "choose-version" -> nanosPerChoice(ofVersion(words[1], words[2]), 1, Long.parseLong(words[3]));
+            case "choose" -> nanosPerChoice(() -> library.choose(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]));
             case "cpu" -> cpuNanosOfOtherThreads();
             default -> throw new IllegalArgumentException(words[0]);
         };
@@ -74,6 +75,14 @@ public final class Application {
         return awaitList(service);
     }
 
+    private Library.Choice ofVersion(String service, String version) throws Exception {
+        Semaphore arrived = new Semaphore(0);
+        lists.put(service, arrived);
+        Library.Choice choice = library.subscribe(service, Map.of("version", version), arrived::release);
+        awaitList(service);
+        return choice;
+    }
+
     private int awaitList(String service) throws InterruptedException {
         if (!Objects.requireNonNull(lists.get(service)).tryAcquire(1, TimeUnit.MINUTES)) {
             throw new IllegalStateException("no list of " + service + " has arrived");
@@ -82,9 +91,9 @@ public final class Application {
     }
 
     /** The elapsed time divided by the choices of all threads. */
-    private double nanosPerChoice(String service, int threads, long durationMs) throws Exception {
+    private static double nanosPerChoice(Library.Choice choice, int threads, long durationMs) throws Exception {
         long startNs = System.nanoTime();
-        Callable<Long> choices = () -> chooseUntil(service, startNs + TimeUnit.MILLISECONDS.toNanos(durationMs));
+        Callable<Long> choices = () -> chooseUntil(choice, startNs + TimeUnit.MILLISECONDS.toNanos(durationMs));
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             long count = 0;
@@ -97,13 +106,13 @@ public final class Application {
         }
     }
 
-    private long chooseUntil(String service, long endNs) throws Exception {
+    private static long chooseUntil(Library.Choice choice, long endNs) throws Exception {
         long count = 0;
         do {
             long batch = Math.min(1 + count / 16, MAX_BATCH);
             for (long i = 0; i < batch; i++) {
-                if (library.choose(service) == 0) {
-                    throw new IllegalStateException("a choice of " + service + " has no port");
+                if (choice.next() == 0) {
+                    throw new IllegalStateException("a chosen instance has no port");
                 }
             }
             count += batch;

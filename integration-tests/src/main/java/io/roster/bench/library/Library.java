@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.library;
 
+import java.util.Map;
+
 /** What an application does with a client library. Thread: any. */
 interface Library {
 
@@ -12,4 +14,13 @@ interface Library {
 
     /** Returns the port of one healthy instance. */
     int choose(String service) throws Exception;
+
+    /** Subscribes to the instances with some metadata, and returns the choice of one of them. */
+    Choice subscribe(String service, Map<String, String> metadata, Runnable onList) throws Exception;
+
+    /** Chooses an instance, and returns its port. */
+    @FunctionalInterface
+    interface Choice {
+        int next() throws Exception;
+    }
 }

@@ -86,6 +86,7 @@ public final class LibraryComparison {
             provider.registerInstances("first", instances(1));
             provider.registerInstances("unsubscribed", instances(100));
             CHOICES.forEach(each -> provider.registerInstances("of-" + each.instances(), instances(each.instances())));
+            provider.registerInstances("versions", inTwoVersions(instances(1_000)));
             List<Side> order = new ArrayList<>(List.of(sdk, nacos));
             int warmup = plan.warmup(1);
             for (int round = -warmup; round < plan.rounds(5); round++) {
@@ -117,6 +118,14 @@ public final class LibraryComparison {
                 .toList();
     }
 
+    private static List<Instance> inTwoVersions(List<Instance> all) {
+        return IntStream.range(0, all.size())
+                .mapToObj(i -> all.get(i).toBuilder()
+                        .metadata(Map.of("version", i % 2 == 0 ? "v1" : "v2"))
+                        .build())
+                .toList();
+    }
+
     private Round measure(Side side, RosterClient provider, String server, Path home) throws IOException {
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         long startedNs = System.nanoTime();
@@ -131,6 +140,9 @@ public final class LibraryComparison {
                 figures.put(each.oneThread(), nanosPerChoice(application, service, 1));
                 figures.put(each.fourThreads(), nanosPerChoice(application, service, 4));
             }
+            // The first version warms up.
+            application.ask("choose-version versions v1 " + durationMs);
+            figures.put(Figure.CHOICE_BY_METADATA, application.ask("choose-version versions v2 " + durationMs));
             figures.put(Figure.PUSH_CPU, microsPerPush(application, change -> changeWeight(provider, change)));
             figures.put(Figure.JOIN_CPU, microsPerPush(application, change -> joinOrLeave(provider, change)));
         }

@@ -60,6 +60,7 @@ public enum Figure {
     CHOICE_10("choice of 10", "ns"),
     CHOICE_100("choice of 100", "ns"),
     CHOICE_1000("choice of 1,000", "ns"),
+    CHOICE_BY_METADATA("choice of 1,000 by metadata", "ns"),
     CHOICE_10_CONCURRENT("choice of 10, 4 threads", "ns"),
     CHOICE_100_CONCURRENT("choice of 100, 4 threads", "ns"),
     CHOICE_1000_CONCURRENT("choice of 1,000, 4 threads", "ns"),

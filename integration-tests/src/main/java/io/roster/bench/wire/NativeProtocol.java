@@ -18,6 +18,7 @@ import io.roster.proto.v1.Register;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.Subscribe;
+import io.roster.proto.v1.View;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -186,6 +187,16 @@ public final class NativeProtocol implements WireProtocol {
     public byte[] subscribe(String service) {
         return request()
                 .setSubscribe(Subscribe.newBuilder().setService(service(service)))
+                .build()
+                .toByteArray();
+    }
+
+    /** A subscription that prefers the instances of a version. */
+    public static byte[] subscribePreferring(String service, String version) {
+        View.Builder view =
+                View.newBuilder().putMetadata(Listed.VERSION, version).setPreferMetadata(true);
+        return request()
+                .setSubscribe(Subscribe.newBuilder().setService(service(service)).setView(view))
                 .build()
                 .toByteArray();
     }

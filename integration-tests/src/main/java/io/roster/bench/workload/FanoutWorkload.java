@@ -7,6 +7,8 @@ import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.load.PushListener;
 import io.roster.bench.wire.Lifetime;
+import io.roster.bench.wire.NativeProtocol;
+import io.roster.bench.wire.WireProtocol;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
@@ -19,9 +21,31 @@ final class FanoutWorkload implements Workload {
     /** The instances in all first lists that are on their way. A server refuses requests if too many answers are unread. */
     private static final int LISTED_AT_ONCE = 100_000;
 
+    private static final int VIEWS = 20;
+
+    private final boolean hasViews;
+
+    /**
+     * @param hasViews whether the subscribers have 20 views by metadata. Each prefers metadata that no instance has, which
+     *     costs most: the server searches the list for it, and then sends each change to all of them.
+     */
+    FanoutWorkload(boolean hasViews) {
+        this.hasViews = hasViews;
+    }
+
     @Override
     public String name() {
-        return "fanout";
+        return hasViews ? "fanout-views" : "fanout";
+    }
+
+    @Override
+    public boolean runsOver(WireProtocol wire) {
+        return hasViews ? wire instanceof NativeProtocol : wire.hasPushes();
+    }
+
+    @Override
+    public boolean hasCeiling() {
+        return !hasViews;
     }
 
     @Override
@@ -47,15 +71,19 @@ final class FanoutWorkload implements Workload {
         return new FanoutTrial(server, group, subscribing, publisher, subscribers, plan.rate(0), plan.seconds(2));
     }
 
-    private static void subscribe(ClientGroup group, List<BenchClient> subscribers) {
+    private void subscribe(ClientGroup group, List<BenchClient> subscribers) {
         CountDownLatch listed = new CountDownLatch(subscribers.size());
-        for (BenchClient subscriber : subscribers) {
+        for (int i = 0; i < subscribers.size(); i++) {
+            BenchClient subscriber = subscribers.get(i);
             subscriber.setPushListener((client, message) -> {
                 // A long list has several parts.
                 client.setPushListener(PushListener.NONE);
                 listed.countDown();
             });
-            group.request(subscriber, group.wire().subscribe(Names.service(0)), () -> {});
+            byte[] request = hasViews
+                    ? NativeProtocol.subscribePreferring(Names.service(0), "canary-" + i % VIEWS)
+                    : group.wire().subscribe(Names.service(0));
+            group.request(subscriber, request, () -> {});
         }
         group.await(listed, "the first lists");
     }

@@ -13,8 +13,11 @@ import io.roster.proto.v1.Snapshot;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * Names a value of the local cache.
@@ -31,8 +34,14 @@ public record CacheKey<T extends MessageLite>(String subject, String variant, Pa
     public static CacheKey<Snapshot> instances(ServiceName service, View view) {
         return new CacheKey<>(
                 "the instance list of " + service,
-                service.group() + " " + view.clusters() + view.healthyOnly(),
+                service.group() + " " + view.clusters() + view.healthyOnly() + metadata(view),
                 Snapshot.parser());
+    }
+
+    private static String metadata(View view) {
+        List<String> parts = new ArrayList<>();
+        new TreeMap<>(view.metadata()).forEach((key, value) -> Collections.addAll(parts, key, value));
+        return parts.isEmpty() ? "" : " " + view.prefersMetadata() + hash(parts);
     }
 
     public static CacheKey<ListServicesResponse> services(String prefix) {

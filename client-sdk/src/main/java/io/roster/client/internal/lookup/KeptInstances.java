@@ -42,6 +42,6 @@ final class KeptInstances {
         listed.forEach(each -> all.put(InstanceKey.of(each), each));
         Set<InstanceList.Condition> conditions = new HashSet<>(listed.conditions());
         conditions.add(InstanceList.Condition.STALE);
-        return new InstanceList(List.copyOf(all.values()), conditions);
+        return new InstanceList(LocalView.matching(all.values(), ProtoMapper.view(snapshot.getView())), conditions);
     }
 }

@@ -79,6 +79,13 @@ public final class ProtoMapper {
         return ClientMessage.newBuilder().setQuery(query);
     }
 
+    /** Whether a request has a view with metadata. */
+    static boolean hasMetadataView(ClientMessage request) {
+        return request.getSubscribe().getView().getMetadataCount() > 0
+                || request.getUnsubscribe().getView().getMetadataCount() > 0
+                || request.getQuery().getView().getMetadataCount() > 0;
+    }
+
     public static ServiceRef ref(ServiceName service) {
         ServiceRef.Builder ref =
                 ServiceRef.newBuilder().setGroup(service.group()).setName(service.name());
@@ -96,7 +103,7 @@ public final class ProtoMapper {
     }
 
     public static View view(io.roster.proto.v1.View view) {
-        return new View(view.getClustersList(), view.getHealthyOnly());
+        return new View(view.getClustersList(), view.getHealthyOnly(), view.getMetadataMap(), view.getPreferMetadata());
     }
 
     public static InstanceKey key(io.roster.proto.v1.InstanceKey key) {
@@ -189,6 +196,8 @@ public final class ProtoMapper {
         return io.roster.proto.v1.View.newBuilder()
                 .addAllClusters(view.clusters())
                 .setHealthyOnly(view.healthyOnly())
+                .putAllMetadata(view.metadata())
+                .setPreferMetadata(view.prefersMetadata())
                 .build();
     }
 

@@ -211,6 +211,14 @@ public final class Session {
             onReply.accept(tooLarge(next.getSerializedSize()));
             return;
         }
+        if (!welcome().getAcceptsMetadataViews() && ProtoMapper.hasMetadataView(next)) {
+            // That server would send all versions, and take the request for one about the view without metadata.
+            onReply.accept(Reply.newBuilder()
+                    .setCode(Reply.Code.CODE_UNIMPLEMENTED)
+                    .setMessage("the server " + address + " cannot select instances by metadata; upgrade it to 0.10")
+                    .build());
+            return;
+        }
         put(next, onReply);
     }
 

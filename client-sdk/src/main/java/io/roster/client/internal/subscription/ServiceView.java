@@ -6,6 +6,7 @@ import io.roster.client.Instance;
 import io.roster.client.InstanceList;
 import io.roster.client.InstanceList.Condition;
 import io.roster.client.View;
+import io.roster.client.internal.lookup.LocalView;
 import io.roster.client.internal.session.InstanceKey;
 import io.roster.client.internal.session.ProtoMapper;
 import io.roster.proto.v1.Diff;
@@ -164,7 +165,8 @@ final class ServiceView {
         }
         Map<InstanceKey, Instance> instances = new TreeMap<>(current);
         instances.putAll(kept);
-        return new InstanceList(List.copyOf(instances.values()), all);
+        // A server that still lacks the preferred instances sends the others.
+        return new InstanceList(LocalView.matching(instances.values(), view), all);
     }
 
     /** A view of a part skips the revisions of changes outside of it, so its diffs may start later than the list ends. */

@@ -76,6 +76,10 @@ final class SubscriptionLimits {
 
     private static long bytes(View view) {
         // A partial view also has entries in the tables of views.
-        return view.isAll() ? BYTES : 2 * BYTES + Budget.bytes(view.clusters().toArray(String[]::new));
+        if (view.isAll()) {
+            return BYTES;
+        }
+        long ofMetadata = view.metadata().isEmpty() ? 0 : Budget.bytes(view.metadata());
+        return 2 * BYTES + Budget.bytes(view.clusters().toArray(String[]::new)) + ofMetadata;
     }
 }

@@ -44,6 +44,9 @@ final class SubscriptionState {
     /** Whether the last list sent was a protected one for Nacos clients, too. This can change alone. */
     private boolean sentNacosProtected;
 
+    /** Whether the last list sent was the fallback of a preferring view; only used while {@link #sentProtected} is known. */
+    private boolean sentFallback;
+
     /** Whether it is in its outbox's queue. */
     boolean isQueued;
 
@@ -128,6 +131,7 @@ final class SubscriptionState {
         if (selected.digest() == digest && !selected.isProtected() && !latest.isSelfPreserving()) {
             sentRevision = latest.revision();
             sentProtected = false;
+            sentFallback = selected.isFallback();
             sentZone = latest.zone();
             sentSelfPreserving = false;
             return sentRevision;
@@ -178,12 +182,10 @@ final class SubscriptionState {
         ServiceSnapshot latest = outbox.select(feed.latest(), view);
         SelectedInstances selected = latest.select(view);
         boolean isSameProtection = sentProtected != null && sentProtected == selected.isProtected();
-        ServiceDiff diff =
-                sentRevision == NOTHING || !latest.zone().equals(sentZone) || (view.healthyOnly() && !isSameProtection)
-                        ? null
-                        : latest.since(sentRevision, view);
+        ServiceDiff diff = needsFullList(latest, selected, isSameProtection) ? null : latest.since(sentRevision, view);
         sentRevision = latest.revision();
         sentZone = latest.zone();
+        sentFallback = selected.isFallback();
         boolean isNacosProtected = selected.isProtected() && latest.hasNacosProtection();
         boolean hasSameFlags = isSameProtection
                 && sentNacosProtected == isNacosProtected
@@ -199,6 +201,14 @@ final class SubscriptionState {
         }
         Object message = diff.derived().get(encoder, () -> new Encoded(encoder.diff(diff))).message;
         return message == null ? full(latest, encoder) : message;
+    }
+
+    /** A diff names only the instances that have changed, and not those that enter or leave because of the others. */
+    private boolean needsFullList(ServiceSnapshot latest, SelectedInstances selected, boolean isSameProtection) {
+        return sentRevision == NOTHING
+                || !latest.zone().equals(sentZone)
+                || (view.healthyOnly() && !isSameProtection)
+                || (view.prefersMetadata() && (sentProtected == null || sentFallback != selected.isFallback()));
     }
 
     private @Nullable Object full(ServiceSnapshot latest, Encoder encoder) {

@@ -55,6 +55,9 @@ public enum ListingText implements Template {
     ZONE_SUFFICES("consumers in zone {0} receive only instances of their own zone (healthy there: {1}, required: {2})"),
     ZONE_TOO_SMALL("consumers in zone {0} receive the instances of all zones (healthy there: {1}, required: {2})"),
     VIEW_CLUSTERS("the consumer asks only for these clusters: {0}"),
+    VIEW_METADATA("the consumer asks only for instances with this metadata: {0}"),
+    VIEW_PREFERS("the consumer prefers instances with this metadata, and one of them takes calls: {0}"),
+    VIEW_FALLBACK("the consumer prefers instances with this metadata, but none of them takes calls: {0}"),
     THRESHOLD_APPLIES(
             "the protection threshold of {2} is reached (healthy instances: {0} of {1}), so consumers also receive unhealthy instances"),
     ABOVE_THRESHOLD("the protection threshold of {2} is not reached (healthy instances: {0} of {1})"),
@@ -72,6 +75,7 @@ public enum ListingText implements Template {
     SHADOWED("it belongs to a parent namespace, and a namespace below that one has its own instances"),
     DISABLED_BY_OVERRIDE("an override disables it"),
     OTHER_CLUSTER("the consumer asks for other clusters"),
+    OTHER_METADATA("the consumer asks for instances with other metadata"),
     OTHER_ZONE("zone-aware routing gives the consumer only instances of its own zone"),
     NO_PORT("its port is 0"),
     HOST_NAME("it has a host name instead of an IP address"),

@@ -34,6 +34,10 @@ public final class NativeDecoder {
 
     private static final int MAX_VIEW_CLUSTERS = 64;
 
+    // Each push repeats the view, and each change compares it with all instances.
+    private static final int MAX_VIEW_ENTRIES = 16;
+    private static final int MAX_VIEW_LENGTH = 1_024;
+
     private final Limits limits;
 
     public NativeDecoder(Limits limits) {
@@ -154,6 +158,16 @@ public final class NativeDecoder {
     }
 
     public View view(io.roster.proto.v1.View view) {
+        return clusters(view).withMetadata(metadata(view), view.getPreferMetadata());
+    }
+
+    /** A view that a server has checked already. */
+    public static View checkedView(io.roster.proto.v1.View view) {
+        return View.of(view.getClustersList(), view.getHealthyOnly())
+                .withMetadata(view.getMetadataMap(), view.getPreferMetadata());
+    }
+
+    private View clusters(io.roster.proto.v1.View view) {
         if (view.getClustersCount() == 0) {
             return View.of(List.of(), view.getHealthyOnly());
         }
@@ -165,6 +179,24 @@ public final class NativeDecoder {
                 "view",
                 () -> View.of(
                         view.getClustersList().stream().map(limits::cluster).toList(), view.getHealthyOnly()));
+    }
+
+    private static Map<String, String> metadata(io.roster.proto.v1.View view) {
+        if (view.getMetadataCount() == 0) {
+            return Map.of();
+        }
+        if (view.getMetadataCount() > MAX_VIEW_ENTRIES) {
+            throw RegistryException.invalid(
+                    "view.metadata", view.getMetadataCount() + " entries", ErrorText.AT_MOST.of(MAX_VIEW_ENTRIES));
+        }
+        long length = view.getMetadataMap().entrySet().stream()
+                .mapToLong(each -> each.getKey().length() + each.getValue().length())
+                .sum();
+        if (length > MAX_VIEW_LENGTH) {
+            throw RegistryException.invalid(
+                    "view.metadata", length + " characters", ErrorText.AT_MOST.of(MAX_VIEW_LENGTH));
+        }
+        return view.getMetadataMap();
     }
 
     /** Checks a namespace; without a name, its id is the name. */

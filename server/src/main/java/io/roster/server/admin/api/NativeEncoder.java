@@ -292,6 +292,8 @@ public final class NativeEncoder implements Encoder {
         return io.roster.proto.v1.View.newBuilder()
                 .addAllClusters(view.clusters())
                 .setHealthyOnly(view.healthyOnly())
+                .putAllMetadata(view.metadata())
+                .setPreferMetadata(view.prefersMetadata())
                 .build();
     }
 

@@ -48,7 +48,10 @@ import java.util.stream.Stream;
 public final class Callers {
 
     private static final int MAX_CALLERS = 1_000;
-    private static final int MAX_VIEWS = 10;
+
+    /** All that one account can have of a service: the guard of a drain must know each one. */
+    private static final int MAX_VIEWS = 64;
+
     private static final int MAX_MISSING = 100;
     private static final int MAX_UNUSED = 5_000;
     private static final int MAX_CALLERS_OF_MISSING = 10;

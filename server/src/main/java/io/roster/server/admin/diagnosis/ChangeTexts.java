@@ -59,6 +59,7 @@ record ChangeTexts(AuditLog audit) {
             case OTHER_VIP -> ListingText.OTHER_VIP.of();
             case RESERVE -> ListingText.RESERVE.of();
             case OTHER_CLUSTER -> ListingText.OTHER_CLUSTER.of();
+            case OTHER_METADATA -> ListingText.OTHER_METADATA.of();
             case NO_PORT, HOST_NAME, INVALID_HOST, LINK_LOCAL, BESIDE_ALIAS ->
                 ListingText.LEFT_OUT.of(ofUnrepresentable(entry.reason()));
             case OTHER_ZONE -> ListingText.OTHER_ZONE.of();

@@ -346,6 +346,12 @@ final class Explainer {
         if (!view.clusters().isEmpty() && !view.clusters().contains(key.cluster())) {
             add(Topic.VIEW, ListingText.VIEW_CLUSTERS.of(String.join(", ", view.clusters())), true);
         }
+        if (is(Reason.OTHER_METADATA)) {
+            Template filter = view.prefersMetadata() ? ListingText.VIEW_PREFERS : ListingText.VIEW_METADATA;
+            add(Topic.VIEW, filter.of(view.metadataText()), true);
+        } else if (selected.isFallback()) {
+            add(Topic.VIEW, ListingText.VIEW_FALLBACK.of(view.metadataText()), false);
+        }
         if (view.healthyOnly() || is(Reason.PROTECTED)) {
             add(Topic.PROTECTION_THRESHOLD, protection(selected), false);
         }

@@ -52,7 +52,7 @@ record DrainEffects(Registry registry, Callers callers) {
 
     /** Throws FAILED_PRECONDITION if a drain needs force. */
     void check(List<Forecast> all) {
-        Map<ServiceName, ListCallersResponse> asked = clusterSubscribers(all);
+        Map<ServiceName, ListCallersResponse> asked = subscribersWithViews(all);
         Map<String, List<ServiceName>> harmed = all.stream()
                 .collect(Collectors.groupingBy(
                         each -> each.effect(asked.getOrDefault(each.service(), NOT_ASKED))
@@ -73,7 +73,7 @@ record DrainEffects(Registry registry, Callers callers) {
     void checkConfirmed(List<Forecast> all, DrainEffect confirmed) {
         Map<ServiceRef, ServiceEffect> shown = new HashMap<>();
         confirmed.getServicesList().forEach(each -> shown.put(each.getService(), each));
-        Map<ServiceName, ListCallersResponse> asked = clusterSubscribers(all);
+        Map<ServiceName, ListCallersResponse> asked = subscribersWithViews(all);
         List<ServiceName> worse = new ArrayList<>();
         List<Forecast> unlisted = new ArrayList<>();
         for (Forecast each : all) {
@@ -109,16 +109,16 @@ record DrainEffects(Registry registry, Callers callers) {
                 || (!now.getNeedsForce().isEmpty() && (accepted.getNeedsForce().isEmpty() || losesFallback));
     }
 
-    private Map<ServiceName, ListCallersResponse> clusterSubscribers(List<Forecast> all) {
+    private Map<ServiceName, ListCallersResponse> subscribersWithViews(List<Forecast> all) {
         return forEach(
                 all.stream()
-                        .filter(Forecast::hasClusters)
+                        .filter(Forecast::dependsOnViews)
                         .map(Forecast::service)
                         .toList(),
                 callers::of);
     }
 
-    /** The subscribers are asked for where the loss is greatest, and where their cluster filters matter. */
+    /** The subscribers are asked for where the loss is greatest, and where their views matter. */
     Map<ServiceName, ServiceEffect.Builder> of(List<Forecast> all) {
         Map<ServiceName, ServiceEffect.Builder> effects = new TreeMap<>();
         all.forEach(each -> effects.put(each.service(), each.effect(NOT_ASKED)));
@@ -127,7 +127,7 @@ record DrainEffects(Registry registry, Callers callers) {
                                 .sorted(Map.Entry.comparingByValue(WORST_FIRST))
                                 .limit(MAX_WITH_CALLERS)
                                 .map(Map.Entry::getKey),
-                        all.stream().filter(Forecast::hasClusters).map(Forecast::service))
+                        all.stream().filter(Forecast::dependsOnViews).map(Forecast::service))
                 .collect(Collectors.toSet());
         Map<ServiceName, ListCallersResponse> asked = forEach(wanted, callers::of);
         for (Forecast each : all) {

@@ -8,7 +8,9 @@ import io.roster.proto.v1.ListCallersResponse;
 import io.roster.proto.v1.ServiceCaller;
 import io.roster.proto.v1.ServiceEffect;
 import io.roster.proto.v1.ServiceEffect.Loss;
+import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.NativeEncoder;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ListConsumer;
@@ -18,7 +20,7 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.View;
 import io.roster.server.outcome.RegistryException;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -55,8 +57,21 @@ record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> sel
         return before.service();
     }
 
-    /** Whether the cluster filters of subscribers can make a difference. */
-    boolean hasClusters() {
+    /** Whether the views of subscribers can make a difference. */
+    boolean dependsOnViews() {
+        return hasClusters() || hasDifferentMetadata();
+    }
+
+    private boolean hasDifferentMetadata() {
+        return before.instances().stream()
+                        .map(each -> each.effective().metadata())
+                        .distinct()
+                        .limit(2)
+                        .count()
+                > 1;
+    }
+
+    private boolean hasClusters() {
         return before.instances().stream()
                         .map(each -> each.key().cluster())
                         .distinct()
@@ -94,16 +109,13 @@ record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> sel
         Set<String> emptied = left.isEmpty() ? Set.of() : Sets.difference(clusters(had), kept);
         List<View> views = Stream.concat(
                         Stream.of(View.ALL), callers.getCallersList().stream().flatMap(Forecast::views))
+                .map(View::withoutPreference)
                 .distinct()
                 .toList();
         Loss loss = !had.isEmpty() && left.isEmpty()
                 ? Loss.LOSS_ALL
                 : 2 * left.size() < had.size() ? Loss.LOSS_MORE_THAN_HALF : Loss.LOSS_UNSPECIFIED;
-        Optional<String> subscribed = views.stream()
-                .filter(view -> Collections.disjoint(view.clusters(), kept))
-                .flatMap(view -> view.clusters().stream())
-                .filter(emptied::contains)
-                .findFirst();
+        Optional<String> subscribed = subscribersLeftEmpty(views, had, left);
         int unhealthy = newlyProtected(views);
         ServiceEffect.Builder effect = ServiceEffect.newBuilder()
                 .setService(NativeEncoder.ref(service()))
@@ -124,11 +136,33 @@ record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> sel
         if (loss == Loss.LOSS_ALL) {
             effect.setNeedsForce("no healthy instance would be left");
         } else if (subscribed.isPresent()) {
-            effect.setNeedsForce("the subscribers of cluster " + subscribed.get() + " would get no healthy instance");
+            effect.setNeedsForce("the subscribers of " + subscribed.get() + " would get no healthy instance");
         } else if (unhealthy > 0) {
             effect.setNeedsForce("the protection threshold would send calls to unhealthy instances");
         }
         return effect;
+    }
+
+    /** Names the first view that would lose its last healthy instance. */
+    private Optional<String> subscribersLeftEmpty(List<View> views, Set<InstanceKey> had, Set<InstanceKey> left) {
+        List<Instance> kept = instances(after, left);
+        List<Instance> lost = instances(before, Sets.difference(had, left));
+        return views.stream()
+                .filter(view -> kept.stream().noneMatch(view::matches))
+                .flatMap(view -> lost.stream()
+                        .filter(view::matches)
+                        .map(each -> view.metadata().isEmpty()
+                                ? "cluster " + each.key().cluster()
+                                : "the metadata " + view.metadataText()))
+                .findFirst();
+    }
+
+    private static List<Instance> instances(ServiceFacts facts, Set<InstanceKey> keys) {
+        return facts.instances().stream()
+                .filter(each -> keys.contains(each.key()))
+                .map(InstanceFacts::effective)
+                .sorted(Comparator.comparing(each -> each.key().cluster()))
+                .toList();
     }
 
     List<String> ignoringEmptyList(ListCallersResponse callers) {
@@ -184,7 +218,7 @@ record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> sel
     }
 
     private static Stream<View> views(ServiceCaller caller) {
-        return caller.getViewsList().stream().map(view -> View.of(view.getClustersList(), view.getHealthyOnly()));
+        return caller.getViewsList().stream().map(NativeDecoder::checkedView);
     }
 
     private static List<String> names(Stream<ServiceCaller> callers) {

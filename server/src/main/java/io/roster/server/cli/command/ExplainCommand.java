@@ -12,6 +12,8 @@ import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.command.common.Table;
 import java.io.PrintWriter;
+import java.util.HashMap;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +31,15 @@ final class ExplainCommand extends ServerCommand {
     private boolean isHealthyOnly;
 
     @Option(
+            names = "--metadata",
+            paramLabel = "KEY=VALUE",
+            description = "Explain it for consumers that ask for instances with this metadata. May be repeated.")
+    private Map<String, String> metadata = new HashMap<>();
+
+    @Option(names = "--prefer", description = "With --metadata: these consumers only prefer such instances.")
+    private boolean isPreferred;
+
+    @Option(
             names = "--for",
             paramLabel = "CONSUMER",
             description = "Explain it for one consumer, given by its IP address or its zone.")
@@ -42,7 +53,7 @@ final class ExplainCommand extends ServerCommand {
                         .setService(instance.service())
                         .setInstance(key)
                         .setCaller(InstanceArgument.host(caller))
-                        .setView(View.newBuilder().setHealthyOnly(isHealthyOnly))
+                        .setView(View.newBuilder().setHealthyOnly(isHealthyOnly).putAllMetadata(metadata).setPreferMetadata(isPreferred))
                         .build());
         if (isJson()) {
             out.println(json(answer, true));

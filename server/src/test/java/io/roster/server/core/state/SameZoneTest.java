@@ -69,6 +69,22 @@ class SameZoneTest {
     }
 
     @Test
+    void metadataComesBeforeTheZone() {
+        Map<String, String> canary = Map.of("version", "v2");
+        View prefers = View.ALL.withMetadata(canary, true);
+        assertThat(listAt("10.1.7.7", prefers)).containsExactly("10.1.0.1:80", "10.1.0.2:80");
+
+        provider.registers("orders", InstanceText.at("10.2.0.2:80", canary));
+        node.settle();
+        assertThat(listAt("10.1.7.7", prefers)).containsExactly("10.2.0.2:80");
+
+        provider.registers("orders", InstanceText.at("10.1.0.3:80", canary));
+        provider.registers("orders", InstanceText.at("10.1.0.4:80", canary));
+        node.settle();
+        assertThat(listAt("10.1.7.7", prefers)).containsExactly("10.1.0.3:80", "10.1.0.4:80");
+    }
+
+    @Test
     void aSubscriberFollowsItsZoneAndItsHealth() {
         reader.subscribes("orders");
         assertThat(pushed()).hasSize(3);

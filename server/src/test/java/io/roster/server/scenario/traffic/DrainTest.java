@@ -254,6 +254,38 @@ public class DrainTest {
         run(0, "drain --zone bj");
     }
 
+    @ParameterizedTest
+    @CsvSource({"strict, false, 3", "lenient, true, 0"})
+    void aDrainOfTheLastCanaryNeedsForceUnlessItsSubscribersOnlyPreferIt(String name, boolean isPreferred, int dryRun) {
+        site.register(name, Site.instance(1).putMetadata("version", "v1"));
+        site.register(name, Site.instance(2).putMetadata("version", "v2").putMetadata("zone", name));
+        run(0, "drain --zone " + name + " --dry-run");
+
+        site.registry()
+                .watch(WatchRequest.newBuilder()
+                        .setService(Site.service(name))
+                        .setView(View.newBuilder().putMetadata("version", "v2").setPreferMetadata(isPreferred))
+                        .build())
+                .next();
+
+        run(dryRun, "drain --zone " + name + " --dry-run");
+        assertThat(run(isPreferred ? 0 : 1, "drain --zone " + name).contains("subscribers of the metadata version=v2"))
+                .isEqualTo(!isPreferred);
+    }
+
+    @Test
+    void explainNamesTheMetadataOfAView() {
+        site.register("versions", Site.instance(1).putMetadata("version", "v1"));
+        String explain = "explain versions " + Site.key(1).getIp() + ":1 --metadata version=v2";
+        assertThat(run(0, explain)).contains("asks only for instances with this metadata: version=v2");
+        assertThat(run(0, explain + " --prefer")).contains("none of them takes calls: version=v2");
+
+        site.register("versions", Site.instance(2).putMetadata("version", "v2"));
+
+        assertThat(run(0, explain + " --prefer")).contains("one of them takes calls: version=v2");
+        assertThat(run(1, explain + "x".repeat(1_024))).contains("view.metadata", "at most 1024");
+    }
+
     @Test
     void aForcedDrainNamesTheSubscribersThatIgnoreAnEmptyList() {
         register("last", "l");

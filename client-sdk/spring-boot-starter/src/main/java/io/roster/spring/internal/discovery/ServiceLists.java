@@ -67,7 +67,7 @@ public final class ServiceLists {
     void forget(String service) {
         Subscription known = subscriptions.get(service);
         if (known != null && known.pushed != null && !known.isAvailable() && subscriptions.remove(service, known)) {
-            var unused = client.unsubscribeAsync(known.service, View.ALL, known);
+            var unused = client.unsubscribeAsync(known.service, known.view, known);
         }
     }
 
@@ -75,12 +75,14 @@ public final class ServiceLists {
     private final class Subscription implements ServiceListener {
 
         private final ServiceName service;
+        private final View view;
         private @Nullable CompletableFuture<Instances> attempt;
         private volatile @Nullable Instances pushed;
         private volatile boolean hasFailed;
 
         Subscription(String name) {
             service = ServiceName.of(properties.group(), name);
+            view = properties.viewOf(name);
         }
 
         CompletableFuture<Instances> instances() {
@@ -122,7 +124,7 @@ public final class ServiceLists {
             }
             CompletableFuture<Instances> first = new CompletableFuture<>();
             attempt = first;
-            var unused = client.subscribeAsync(service, View.ALL, this)
+            var unused = client.subscribeAsync(service, view, this)
                     // The list may follow the response, which may itself take the whole timeout.
                     .thenCompose(subscribed ->
                             first.orTimeout(properties.timeoutOrDefault().toMillis(), TimeUnit.MILLISECONDS))

@@ -73,11 +73,18 @@ final class IgnoredProperties implements ApplicationListener<ApplicationPrepared
         return ROSTER.isAncestorOf(name) && known.stream().noneMatch(each -> each.equals(name) || isEntry(each, name));
     }
 
-    /** Whether a name is an element of a list or of one of the two maps. */
+    /** Whether a name is an element of a list or an entry of a map. */
     private static boolean isEntry(ConfigurationPropertyName parent, ConfigurationPropertyName name) {
         return parent.isAncestorOf(name)
                 && (name.isNumericIndex(parent.getNumberOfElements())
-                        || Set.of("labels", "metadata").contains(lastWord(parent)));
+                        || Set.of("labels", "metadata").contains(lastWord(parent))
+                        || (lastWord(parent).equals("services") && isRouting(name)));
+    }
+
+    /** Whether a name has the form {@code roster.services.NAME.metadata.KEY}, or the same with a preference. */
+    private static boolean isRouting(ConfigurationPropertyName name) {
+        return name.getNumberOfElements() > 4
+                && Set.of("metadata", "prefermetadata").contains(lastWord(name.chop(4)));
     }
 
     private String suggestion(ConfigurationPropertyName name) {

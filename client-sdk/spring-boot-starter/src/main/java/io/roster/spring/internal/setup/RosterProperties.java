@@ -3,6 +3,7 @@
 package io.roster.spring.internal.setup;
 
 import io.roster.client.ServiceName;
+import io.roster.client.View;
 import io.roster.spring.internal.environment.Containers;
 import io.roster.spring.internal.environment.PropertyValues;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindContext;
@@ -25,6 +27,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
  * @param enabled whether the starter does anything; if not, it also skips the imports
  * @param server the addresses of the servers
  * @param group that of this application's service, of those that it calls, and of its configurations
+ * @param services which instances of the services that it calls it uses, by their names
  * @param timeout null for the SDK's default, against which the client's own start does not count
  */
 public record RosterProperties(
@@ -41,6 +44,7 @@ public record RosterProperties(
         @Nullable String tlsCa,
         @DefaultValue Ssl ssl,
         @DefaultValue Map<String, String> labels,
+        @DefaultValue Map<String, Routing> services,
         @DefaultValue Own instance,
         @DefaultValue Cache cache,
         @DefaultValue Imports config) {
@@ -51,6 +55,28 @@ public record RosterProperties(
      * @param bundle the name of one of Spring's SSL bundles
      */
     record Ssl(@Nullable String bundle) {}
+
+    /**
+     * Those that begin with {@code roster.services.NAME}.
+     *
+     * @param metadata the entries that an instance must have
+     * @param preferMetadata the entries of the instances that get all calls while one of them is healthy
+     */
+    public record Routing(
+            @DefaultValue Map<String, String> metadata,
+            @DefaultValue Map<String, String> preferMetadata) {
+
+        /** Rejects a routing that has both. */
+        public Routing {
+            if (!metadata.isEmpty() && !preferMetadata.isEmpty()) {
+                throw new IllegalArgumentException("a service can have either metadata or prefer-metadata, not both");
+            }
+        }
+
+        View view() {
+            return preferMetadata.isEmpty() ? View.metadata(metadata) : View.preferMetadata(preferMetadata);
+        }
+    }
 
     /**
      * Those that begin with {@code roster.instance}. Kubernetes sets {@code ROSTER_PORT} to a URL, so no property may have that name.
@@ -141,6 +167,18 @@ public record RosterProperties(
                 return isEmpty ? null : target;
             }
         });
+    }
+
+    /** The view of a service. Names match as property names do, because a variable cannot spell {@code order-service}. */
+    public View viewOf(String service) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.adapt(service, '.');
+        return Optional.ofNullable(services.get(service))
+                .or(() -> services.entrySet().stream()
+                        .filter(each -> ConfigurationPropertyName.adapt(each.getKey(), '.').equals(name))
+                        .map(Map.Entry::getValue)
+                        .findFirst())
+                .map(Routing::view)
+                .orElse(View.ALL);
     }
 
     /** For the starter's own waits. */

@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DerivedValues {
 
-    /**
-     * Protocols times views in use at once. More would be views that no two subscribers share: caching them is useless.
-     */
+    /** Protocols times the revisions that subscribers are at. More would be values that no two subscribers share. */
     static final int MAX_ENTRIES = 32;
 
     /** Smaller values are kept as long as their object: a soft reference would take as much memory. */

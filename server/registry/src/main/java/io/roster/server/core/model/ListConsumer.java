@@ -12,7 +12,7 @@ public record ListConsumer(String zone, View view, Dialect dialect) {
     public static final ListConsumer ANY = new ListConsumer("", View.ALL, Dialect.ROSTER);
 
     public ListConsumer {
-        view = dialect.isLoadBalancer() ? new View(view.clusters(), true) : view;
+        view = dialect.isLoadBalancer() ? view.withHealthyOnly(true) : view;
     }
 
     /** How a protocol or a client library reads a list. */

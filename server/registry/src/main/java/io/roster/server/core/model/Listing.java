@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param visible the instances that are there for all consumers, before their protocol, zone and view apply
  * @param selected the list as the consumer's protocol encodes it
  * @param isZoneOnly whether the consumer gets only its own zone
- * @param readyInZone how many instances can take their full share of calls in the consumer's zone and clusters
+ * @param readyInZone how many instances can take their full share of calls in the consumer's zone and view
  * @param entries the instances of the service, then those of each ancestor, sorted by key
  */
 public record Listing(
@@ -41,6 +41,8 @@ public record Listing(
         /** It is a reserve, and another instance takes calls. */
         RESERVE,
         OTHER_CLUSTER,
+        /** It lacks the metadata that the view selects or prefers. */
+        OTHER_METADATA,
         /** The protocol needs a port. This and the next four reasons come from {@link Unrepresentable}. */
         NO_PORT,
         /** The protocol needs an IP address. */
@@ -149,6 +151,8 @@ public record Listing(
             return MigrationMarks.isReserve(facts.instance()) ? Reason.RESERVE : Reason.OTHER_VIP;
         } else if (!view.selects(facts.key().cluster())) {
             return Reason.OTHER_CLUSTER;
+        } else if (!selected.counts(listed, view)) {
+            return Reason.OTHER_METADATA;
         } else if (leftOut.containsKey(facts.key())) {
             return leftOut.get(facts.key());
         } else if (part.find(facts.key()) == null) {

@@ -2,18 +2,70 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The instances of a service that one view selects. Immutable.
  *
  * @param instances sorted by key
- * @param healthy how many of the selected clusters' instances are healthy
- * @param total how many instances the selected clusters have
+ * @param healthy how many of the instances that match the view are healthy
+ * @param total how many instances match the view
  * @param isProtected whether the protection threshold applies, so that unhealthy instances are listed, too
  * @param digest the digest of {@code instances}
+ * @param isFallback whether the view prefers metadata, and no instance with it takes calls
  */
-public record SelectedInstances(List<Instance> instances, int healthy, int total, boolean isProtected, long digest) {
+public record SelectedInstances(
+        List<Instance> instances, int healthy, int total, boolean isProtected, long digest, boolean isFallback) {
+
+    SelectedInstances(List<Instance> instances, int healthy, int total, boolean isProtected, long digest) {
+        this(instances, healthy, total, isProtected, digest, false);
+    }
+
+    /**
+     * Applies a view.
+     *
+     * @param threshold the protection threshold; negative if the list is never protected
+     */
+    static SelectedInstances of(List<Instance> all, View view, double threshold) {
+        List<Instance> matching = new ArrayList<>();
+        int healthy = 0;
+        boolean takesCalls = false;
+        for (Instance instance : all) {
+            if (view.matches(instance)) {
+                matching.add(instance);
+                healthy += instance.isHealthy() ? 1 : 0;
+                takesCalls |= instance.takesCalls();
+            }
+        }
+        if (view.prefersMetadata() && !takesCalls) {
+            return of(all, view.withoutPreference(), threshold).asFallback();
+        }
+        int total = matching.size();
+        boolean isProtected = isProtected(healthy, total, threshold);
+        matching.removeIf(each -> !view.includes(each, isProtected));
+        return new SelectedInstances(List.copyOf(matching), healthy, total, isProtected, digestOf(matching));
+    }
+
+    private SelectedInstances asFallback() {
+        return new SelectedInstances(instances, healthy, total, isProtected, digest, true);
+    }
+
+    /** The same list with all instances shown as healthy. */
+    SelectedInstances shownAsHealthy() {
+        List<Instance> shown =
+                instances.stream().map(each -> each.withHealthy(true)).toList();
+        return new SelectedInstances(shown, healthy, total, isProtected, digestOf(shown), isFallback);
+    }
+
+    private static long digestOf(List<Instance> instances) {
+        return instances.stream().mapToLong(Instance::digest).sum();
+    }
+
+    /** Whether an instance is one of the {@link #total} ones that the view of this list has matched. */
+    boolean counts(Instance instance, View view) {
+        return isFallback ? view.selects(instance.key().cluster()) : view.matches(instance);
+    }
 
     /** Whether so few instances are healthy that they would be overloaded if consumers did not use the others, too. */
     static boolean isProtected(int healthy, int total, double threshold) {

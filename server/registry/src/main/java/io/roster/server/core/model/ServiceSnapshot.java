@@ -5,10 +5,11 @@ package io.roster.server.core.model;
 import io.roster.server.loop.RisingClock;
 import java.lang.ref.SoftReference;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ public final class ServiceSnapshot {
 
     /** A list that was published further in the future than this had a wrong clock. */
     private static final long MAX_PUBLISHED_LEAD_MS = 60_000;
+
+    /** As many views as a service can have subscriptions with. Values for further ones are computed for each caller. */
+    private static final int MAX_CACHED_VIEWS = 512;
 
     private final ServiceName service;
     private final long epoch;
@@ -45,7 +49,7 @@ public final class ServiceSnapshot {
     private final AtomicLong validAtMs;
 
     /** The values for partial views; null until there is one. Any reader can add views, so the JVM may drop them. */
-    private volatile @Nullable SoftReference<DerivedValues> partial;
+    private volatile @Nullable SoftReference<Map<View, DerivedValues>> partial;
 
     ServiceSnapshot(
             ServiceName service,
@@ -241,21 +245,27 @@ public final class ServiceSnapshot {
     }
 
     /**
-     * The cache of encodings and other values of this snapshot for one view. The whole list has a cache of its own, so
-     * that many partial views cannot take its place.
+     * The cache of encodings and other values of this snapshot for one view. Each view has its own, so that many views
+     * cannot take the place of one another.
      */
     public DerivedValues derived(View view) {
         if (view.isAll()) {
             return derived;
         }
-        SoftReference<DerivedValues> kept = partial;
-        DerivedValues present = kept == null ? null : kept.get();
-        if (present == null) {
+        SoftReference<Map<View, DerivedValues>> kept = partial;
+        Map<View, DerivedValues> byView = kept == null ? null : kept.get();
+        if (byView == null) {
             // Two threads may both create one; then some values are computed twice.
-            present = new DerivedValues();
-            partial = new SoftReference<>(present);
+            byView = new ConcurrentHashMap<>(2);
+            partial = new SoftReference<>(byView);
         }
-        return present;
+        DerivedValues present = byView.get(view);
+        if (present != null) {
+            return present;
+        }
+        return byView.size() < MAX_CACHED_VIEWS
+                ? byView.computeIfAbsent(view, any -> new DerivedValues())
+                : new DerivedValues();
     }
 
     /** The whole list. */
@@ -265,7 +275,7 @@ public final class ServiceSnapshot {
 
     /** The list as a view shows it. */
     public SelectedInstances select(View view) {
-        return view.isAll() ? all : derived(view).get(view, () -> compute(view, true));
+        return view.isAll() ? all : derived(view).get(view, () -> SelectedInstances.of(instances, view, protectionThreshold));
     }
 
     /** The same with the protection threshold as a client library expects it. */
@@ -274,18 +284,7 @@ public final class ServiceSnapshot {
         if (!selected.isProtected() || dialect == ListConsumer.Dialect.ROSTER || dialect.isLoadBalancer()) {
             return selected;
         }
-        if (!hasNacosProtection()) {
-            return compute(view, false);
-        }
-        List<Instance> shown = selected.instances().stream()
-                .map(each -> each.withHealthy(true))
-                .toList();
-        return new SelectedInstances(
-                shown,
-                selected.healthy(),
-                selected.total(),
-                true,
-                shown.stream().mapToLong(Instance::digest).sum());
+        return hasNacosProtection() ? selected.shownAsHealthy() : SelectedInstances.of(instances, view, -1);
     }
 
     /** This revision with the instances and the weights that a consumer gets. Equal consumers share the result. */
@@ -391,7 +390,7 @@ public final class ServiceSnapshot {
         for (InstanceKey key : changedKeys.size() > 1 ? new TreeSet<>(changedKeys) : changedKeys) {
             if (view.selects(key.cluster())) {
                 Instance now = find(key);
-                if (now != null && view.includes(now, selected.isProtected())) {
+                if (now != null && selected.counts(now, view) && view.includes(now, selected.isProtected())) {
                     upserted.add(now);
                 } else {
                     removed.add(key);
@@ -399,29 +398,6 @@ public final class ServiceSnapshot {
             }
         }
         return new ServiceDiff(this, view, older, List.copyOf(upserted), List.copyOf(removed), new DerivedValues());
-    }
-
-    private SelectedInstances compute(View view, boolean mayProtect) {
-        int selected = 0;
-        int selectedHealthy = 0;
-        for (Instance instance : instances) {
-            if (view.selects(instance.key().cluster())) {
-                selected++;
-                selectedHealthy += instance.isHealthy() ? 1 : 0;
-            }
-        }
-        boolean isProtected =
-                mayProtect && SelectedInstances.isProtected(selectedHealthy, selected, protectionThreshold);
-        List<Instance> included = new ArrayList<>(view.healthyOnly() && !isProtected ? selectedHealthy : selected);
-        long sum = 0;
-        for (Instance instance : instances) {
-            if (view.selects(instance.key().cluster()) && view.includes(instance, isProtected)) {
-                included.add(instance);
-                sum += instance.digest();
-            }
-        }
-        return new SelectedInstances(
-                Collections.unmodifiableList(included), selectedHealthy, selected, isProtected, sum);
     }
 
     /** The instance with this key, or null if consumers do not see it. */

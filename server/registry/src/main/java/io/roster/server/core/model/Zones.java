@@ -30,9 +30,9 @@ public record Zones(NetworkMap networks) {
         if (whole.sameZone() == 0 || zone.isEmpty()) {
             return whole;
         }
-        View clusters = View.of(view.clusters(), false);
-        return whole.derived(clusters)
-                .get(new PartsKey(clusters), () -> parts(whole, clusters))
+        View anyHealth = view.withHealthyOnly(false);
+        return whole.derived(anyHealth)
+                .get(new PartsKey(anyHealth), () -> parts(whole, anyHealth))
                 .getOrDefault(zone, whole);
     }
 

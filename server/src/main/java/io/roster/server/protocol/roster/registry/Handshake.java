@@ -318,6 +318,7 @@ final class Handshake {
                 .setGracePeriodMs(gracePeriodMs)
                 .setAcceptsImplicitSubscriptions(parts.acceptsImplicitSubscriptions())
                 .setReportsSecretsGrant(true)
+                .setAcceptsMetadataViews(true)
                 .addAllServers(parts.addresses().listForClient(out.port()));
     }
 }
