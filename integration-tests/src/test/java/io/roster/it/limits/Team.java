@@ -187,7 +187,8 @@ final class Team implements AutoCloseable {
                 if (message.hasReply() && reply.getCode() != Reply.Code.CODE_OK) {
                     throw new RejectedException(reply.getCode() + " " + reply.getMessage());
                 }
-                left -= message.hasReply() ? 1 : 0;
+                // The reply to the handshake has the id 0, and may still have been on its way.
+                left -= reply.getRequestId() > 0 ? 1 : 0;
             }
         }
     }
