@@ -76,6 +76,6 @@ final class SubscriptionLimits {
 
     private static long bytes(View view) {
         // A partial view also has entries in the tables of views.
-        return view.isAll() ? BYTES : 2 * BYTES + Budget.bytes(view.clusters().toArray(String[]::new));
+        return view.isAll() ? BYTES : 2 * BYTES + Budget.bytes(view.clusters());
     }
 }

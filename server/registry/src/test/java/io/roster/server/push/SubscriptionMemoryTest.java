@@ -3,14 +3,17 @@
 package io.roster.server.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.MemoryLimits;
 import io.roster.server.core.model.OverrideLimits;
+import io.roster.server.core.model.View;
 import io.roster.server.fixture.StreamClient;
 import io.roster.server.fixture.SubscriberClient;
 import io.roster.server.fixture.TestLimits;
 import io.roster.server.fixture.TestRegistry;
+import io.roster.server.outcome.RegistryException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,27 @@ class SubscriptionMemoryTest {
     private final TestRegistry node = new TestRegistry(
             2, TestLimits.with(OverrideLimits.DEFAULT, new MemoryLimits(Long.MAX_VALUE, Long.MAX_VALUE, 100_000, 1)));
     private final Budget heap = node.registry().budgets().heap();
+
+    @Test
+    void aShortClusterNameCountsWithItsObjects() {
+        SubscriberClient reader = node.reader("reader");
+        long before = heap.used();
+
+        reader.subscribes("orders", View.of(IntStream.range(0, 64).mapToObj(String::valueOf).toList(), false));
+        node.settle();
+
+        // An entry of a tree has 40 bytes, a string 24, and its array 24.
+        assertThat(heap.used() - before).isGreaterThan(64 * 88);
+    }
+
+    @Test
+    void aRegistrationForWhichTheHeapHasNoRoomCanBeRepeated() {
+        heap.count("other", 100_000);
+
+        assertThatThrownBy(() -> node.registry().budgets().check("shop", 1, 1, 1_000))
+                .isInstanceOfSatisfying(RegistryException.class, full -> assertThat(full.retryAfterMs()).isPositive())
+                .hasMessageContaining("bytes of memory of shop");
+    }
 
     @Test
     void subscriptionsEndAtTheBudgetAndThoseThatExistGetTheirPushes() {

@@ -130,7 +130,7 @@ final class PendingChanges {
                 + change.getSubject().getSerializedSize()
                 + change.getPart().length()
                 + FINGERPRINT_BYTES * change.getReplacedCount()
-                + Budget.bytes(change.getFieldsList().toArray(String[]::new));
+                + Budget.bytes(change.getFieldsList());
     }
 
     void clear() {

@@ -3,6 +3,7 @@
 package io.roster.server.core.model;
 
 import io.roster.server.outcome.RegistryException;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +33,9 @@ public final class Budget {
 
     /** The memory of a text without its characters, by estimate. */
     private static final long TEXT = 40;
+
+    /** The memory of a text's entry in a set, and of the padding of a short one, by estimate. */
+    private static final long ENTRY = 48;
 
     private final String name;
     private final long max;
@@ -103,6 +107,11 @@ public final class Budget {
             bytes += TEXT + 2L * text.length();
         }
         return bytes;
+    }
+
+    /** The memory of a collection of texts, by estimate. */
+    public static long bytes(Collection<String> texts) {
+        return bytes(texts.toArray(String[]::new)) + ENTRY * texts.size();
     }
 
     /** The memory of an object with these names and values, by estimate. */

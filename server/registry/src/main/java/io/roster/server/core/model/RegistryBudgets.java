@@ -42,7 +42,8 @@ public record RegistryBudgets(Budget heap, Budget bytes, Budget instances, Budge
     /**
      * Checks that an account or a namespace may add so much.
      *
-     * @throws RegistryException RESOURCE_EXHAUSTED, without a time to try again: somebody has to remove data first
+     * @throws RegistryException RESOURCE_EXHAUSTED. It has a time to try again only if the heap is full, where clients
+     *     come and go; at the other limits, somebody has to remove data first
      */
     public void check(String owner, long moreServices, long moreInstances, long moreBytes) {
         try {
@@ -50,7 +51,7 @@ public record RegistryBudgets(Budget heap, Budget bytes, Budget instances, Budge
             bytes.check(owner, moreBytes);
             instances.check(owner, moreInstances);
         } catch (RegistryException full) {
-            throw full.retryAfter(0);
+            throw heap.fits(owner, moreBytes) ? full.retryAfter(0) : full;
         }
     }
 
