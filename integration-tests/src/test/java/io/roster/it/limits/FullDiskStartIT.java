@@ -153,7 +153,10 @@ class FullDiskStartIT {
                             .endsWith(":" + cluster.clusterPort(i)))
                     .findAny()
                     .orElse(0);
-            long term = durableLog(cluster.server(0)).path("term").asLong();
+            // The members whose disks were filled last may have begun another term.
+            long[] terms = IntStream.range(0, 3)
+                    .mapToLong(i -> durableLog(cluster.server(i)).path("term").asLong())
+                    .toArray();
 
             cluster.kill(leader);
             RosterProcess follower = cluster.server((leader + 1) % 3);
@@ -163,7 +166,7 @@ class FullDiskStartIT {
                             .contains("is full", "\"stale\"", "\"log-not-applied\""));
             cluster.restart(leader);
 
-            assertThat(durableLog(follower).path("term").asLong()).isEqualTo(term);
+            assertThat(durableLog(follower).path("term").asLong()).isEqualTo(terms[(leader + 1) % 3]);
             for (int i = 0; i < 3; i++) {
                 RosterProcess member = cluster.server(i);
                 assertThat(content(member)).isEqualTo("first");
@@ -171,7 +174,7 @@ class FullDiskStartIT {
                 assertThat(votes(member))
                         .singleElement(InstanceOfAssertFactories.FILE)
                         .content()
-                        .contains("term=" + term);
+                        .contains("term=" + terms[i]);
             }
 
             for (int i = 0; i < 3; i++) {
