@@ -80,6 +80,6 @@ final class SubscriptionLimits {
             return BYTES;
         }
         long ofMetadata = view.metadata().isEmpty() ? 0 : Budget.bytes(view.metadata());
-        return 2 * BYTES + Budget.bytes(view.clusters().toArray(String[]::new)) + ofMetadata;
+        return 2 * BYTES + Budget.bytes(view.clusters()) + ofMetadata;
     }
 }
