@@ -89,7 +89,7 @@ final class SettingsPage {
                         number(PartialMessageBudget.UNKNOWN_BYTES) + " bytes"),
                 row("elements of a gRPC message", constant("transport.grpc.ElementLimit", "MAX_ELEMENTS")),
                 row(
-                        "different views (clusters, only healthy ones) of one service",
+                        "different views (clusters, metadata, only healthy ones) of one service",
                         constant("push.SubscriptionLimits", "MAX_VIEWS") + " in one stream, "
                                 + constant("push.ServiceFeed", "MAX_VIEWS") + " on one event loop, "
  + constant("push.ServiceFeed", "MAX_VIEWS_OF_ONE") + " of these for one account or host"),
