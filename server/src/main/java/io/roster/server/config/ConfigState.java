@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.config;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Iterables;
 import io.roster.server.config.ResolvedConfig.Source;
@@ -10,6 +11,7 @@ import io.roster.server.core.model.Lineage;
 import io.roster.server.outcome.RegistryException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -246,9 +248,27 @@ public final class ConfigState {
 
     /** The configurations of a group whose names begin with that of a key. */
     public Collection<ConfigEntry> startingWith(ConfigKey key) {
+        return startingWith(key, "");
+    }
+
+    /**
+     * The same in the key's namespace and its ancestors, sorted by data id, which may repeat.
+     *
+     * @param from leaves out the data ids before this one
+     */
+    public Iterable<ConfigEntry> startingWithInLineage(ConfigKey key, String from) {
+        List<Collection<ConfigEntry>> ranges = lineage.withAncestors(key.namespace()).stream()
+                .map(namespace -> startingWith(key.in(namespace), from))
+                .toList();
+        return Iterables.mergeSorted(
+                ranges, Comparator.comparing(entry -> entry.key().dataId()));
+    }
+
+    private Collection<ConfigEntry> startingWith(ConfigKey key, String from) {
         // No name can contain this character.
-        return entries.subMap(key, new ConfigKey(key.namespace(), key.group(), key.dataId() + '\uffff'))
-                .values();
+        ConfigKey end = new ConfigKey(key.namespace(), key.group(), key.dataId() + '\uffff');
+        ConfigKey first = Comparators.max(key, new ConfigKey(key.namespace(), key.group(), from));
+        return entries.subMap(Comparators.min(first, end), end).values();
     }
 
     /** The versions that count toward the history budget instead of {@link #memory}. */

@@ -4,6 +4,7 @@ package io.roster.server.admin.configs;
 
 import io.roster.proto.cluster.v1.ForwardedAcknowledgement;
 import io.roster.proto.v1.AcknowledgeConfigRequest;
+import io.roster.proto.v1.AcknowledgeConfigResponse;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.UnaryMethods;
@@ -12,11 +13,14 @@ import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.Question;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.Delivery;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.storage.format.ConfigMapper;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Text;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +32,11 @@ import java.util.stream.Collectors;
  * is forwarded. Thread: any.
  */
 public final class Acknowledgements {
+
+    private static final String ACKNOWLEDGE = "Config.Acknowledge";
+
+    /** Takes well under a millisecond of the watch's loop. */
+    private static final int MAX_ALSO_APPLIED = 250;
 
     private static final int MAX_PROPERTIES = 10;
     private static final int MAX_PROPERTY_CHARS = 100;
@@ -62,7 +71,7 @@ public final class Acknowledgements {
     }
 
     public void addTo(UnaryMethods methods) {
-        methods.empty(ConfigGrpc.getAcknowledgeMethod(), this::acknowledge);
+        methods.later(ConfigGrpc.getAcknowledgeMethod(), this::acknowledge);
     }
 
     public void add(String user, long id, Watch watch) {
@@ -73,12 +82,13 @@ public final class Acknowledgements {
         watches.remove(new WatchKey(user, id), watch);
     }
 
-    private CompletableFuture<Void> acknowledge(AcknowledgeConfigRequest request, Caller caller) {
+    private CompletableFuture<AcknowledgeConfigResponse> acknowledge(AcknowledgeConfigRequest request, Caller caller) {
         ConfigKey key = decoder.configKey(request.getKey());
-        permissions.authorize(caller, Role.READ, key, "Config.Acknowledge");
+        permissions.authorize(caller, Role.READ, key, ACKNOWLEDGE);
         if (request.getWatchId() == 0) {
             throw RegistryException.invalid("watch_id", 0, "that of the watch");
         }
+        Map<ConfigKey, Long> applied = alsoApplied(request, caller);
         ForwardedAcknowledgement report = ForwardedAcknowledgement.newBuilder()
                 .setUser(caller.authenticatedName())
                 .setWatchId(request.getWatchId())
@@ -91,7 +101,39 @@ public final class Acknowledgements {
                 .setLeaving(request.getLeaving())
                 .build();
         return deliver(report)
-                .thenCompose(isFound -> isFound ? CompletableFuture.completedFuture(null) : forward(report, key));
+                .thenCompose(isFound -> isFound
+                        ? deliverApplied(report, applied)
+                        : forward(report, key).thenApply(done -> AcknowledgeConfigResponse.getDefaultInstance()));
+    }
+
+    private Map<ConfigKey, Long> alsoApplied(AcknowledgeConfigRequest request, Caller caller) {
+        if (request.getAlsoAppliedCount() > MAX_ALSO_APPLIED) {
+            throw RegistryException.invalid(
+                    "also_applied", request.getAlsoAppliedCount(), ErrorText.RANGE.of(0, MAX_ALSO_APPLIED));
+        }
+        Map<ConfigKey, Long> applied = new HashMap<>();
+        request.getAlsoAppliedMap().forEach((dataId, revision) -> {
+            ConfigKey key = decoder.configKey(
+                    request.getKey().toBuilder().setDataId(dataId).build());
+            permissions.authorize(caller, Role.READ, key, ACKNOWLEDGE);
+            applied.put(key, revision);
+        });
+        return applied;
+    }
+
+    /** These reports are never forwarded, so that one call causes at most one question to the other members. */
+    private CompletableFuture<AcknowledgeConfigResponse> deliverApplied(
+            ForwardedAcknowledgement first, Map<ConfigKey, Long> applied) {
+        Watch watch = watches.get(new WatchKey(first.getUser(), first.getWatchId()));
+        if (watch == null || applied.isEmpty()) {
+            return CompletableFuture.completedFuture(AcknowledgeConfigResponse.getDefaultInstance());
+        }
+        return Futures.all(applied.entrySet().stream()
+                        .map(each -> watch.acknowledge(each.getKey(), Delivery.reported(each.getValue(), ""), false))
+                        .toList())
+                .thenApply(found -> AcknowledgeConfigResponse.newBuilder()
+                        .setTookAlsoApplied(true)
+                        .build());
     }
 
     private static List<String> shown(List<String> properties) {

@@ -17,7 +17,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
-import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -52,6 +51,9 @@ public final class ConfigListCalls {
     }
 
     private CompletableFuture<ListConfigsResponse> list(ListConfigsRequest request, Caller caller) {
+        if (request.getIncludeInherited()) {
+            return CompletableFuture.completedFuture(listWithInherited(request, caller));
+        }
         ListConfigsResponse.Builder response = ListConfigsResponse.newBuilder();
         String next = visitPage(
                 request,
@@ -60,6 +62,32 @@ public final class ConfigListCalls {
                 size -> response.getConfigsCount() == size,
                 (entry, current) -> response.addConfigs(ConfigEncoder.version(entry.key(), current)));
         return CompletableFuture.completedFuture(response.setNextPageToken(next).build());
+    }
+
+    /** Visits only the names with the prefix, in the namespace and in each of its ancestors. */
+    private ListConfigsResponse listWithInherited(ListConfigsRequest request, Caller caller) {
+        if (request.getNamespace().isEmpty() || request.getGroup().isEmpty()) {
+            throw RegistryException.invalid("include_inherited", true, "a namespace and a group with it");
+        }
+        ConfigKey prefix = new ConfigKey(request.getNamespace(), request.getGroup(), request.getDataIdPrefix());
+        String last = request.getPageToken().isEmpty() ? "" : start(request).dataId();
+        Predicate<ConfigKey> readable = permissions.readable(caller);
+        ListConfigsResponse.Builder response = ListConfigsResponse.newBuilder();
+        for (ConfigEntry candidate : store.configs().startingWithInLineage(prefix, last)) {
+            ConfigKey key = candidate.key().in(prefix.namespace());
+            ConfigEntry entry = store.configs().findOrInherit(key);
+            ConfigVersion version = entry == null ? null : entry.current();
+            if (version == null || key.dataId().equals(last) || !readable.test(key)) {
+                continue;
+            }
+            if (response.getConfigsCount() == pageSize(request)) {
+                response.setNextPageToken(token(new ConfigKey(key.namespace(), key.group(), last)));
+                break;
+            }
+            response.addConfigs(ConfigEncoder.version(key, version));
+            last = key.dataId();
+        }
+        return response.build();
     }
 
     private CompletableFuture<ListDeletedConfigsResponse> listDeleted(ListConfigsRequest request, Caller caller) {
@@ -98,10 +126,10 @@ public final class ConfigListCalls {
             Function<ConfigEntry, @Nullable ConfigVersion> listed,
             IntPredicate isFull,
             BiConsumer<ConfigEntry, ConfigVersion> visitor) {
-        int size = request.getPageSize() <= 0 ? MAX_PAGE : Math.min(MAX_PAGE, request.getPageSize());
+        int size = pageSize(request);
         Predicate<ConfigKey> readable = permissions.readable(caller);
         String token = "";
-        for (ConfigEntry entry : entriesOf(request)) {
+        for (ConfigEntry entry : store.configs().after(start(request))) {
             ConfigKey key = entry.key();
             if (!request.getNamespace().isEmpty() && !key.namespace().equals(request.getNamespace())) {
                 break;
@@ -118,21 +146,29 @@ public final class ConfigListCalls {
             }
             visitor.accept(entry, version);
             if (isFull.test(size)) {
-                token = key.namespace() + '/' + key.group() + '/' + key.dataId();
+                token = token(key);
             }
         }
         return "";
     }
 
-    /** The configurations after the last one of the page before. */
-    private Collection<ConfigEntry> entriesOf(ListConfigsRequest request) {
+    private static int pageSize(ListConfigsRequest request) {
+        return request.getPageSize() <= 0 ? MAX_PAGE : Math.min(MAX_PAGE, request.getPageSize());
+    }
+
+    private static String token(ConfigKey last) {
+        return last.namespace() + '/' + last.group() + '/' + last.dataId();
+    }
+
+    /** The key after which the page begins. */
+    private static ConfigKey start(ListConfigsRequest request) {
         if (request.getPageToken().isEmpty()) {
-            return store.configs().after(new ConfigKey(request.getNamespace(), "", ""));
+            return new ConfigKey(request.getNamespace(), "", "");
         }
         String[] parts = request.getPageToken().split("/", 3);
         if (parts.length < 3) {
             throw RegistryException.invalid("page_token", request.getPageToken(), "the token of the page before");
         }
-        return store.configs().after(new ConfigKey(parts[0], parts[1], parts[2]));
+        return new ConfigKey(parts[0], parts[1], parts[2]);
     }
 }

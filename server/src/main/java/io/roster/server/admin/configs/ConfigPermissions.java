@@ -87,6 +87,22 @@ public final class ConfigPermissions {
         return access.mayConfig(caller, role, key.namespace(), name(key));
     }
 
+    /** The parts of a prefix of data ids that a caller may read, each as a prefix. They may overlap. */
+    public List<ConfigKey> readableParts(Caller caller, ConfigKey prefix) {
+        if (may(caller, Role.READ, prefix)) {
+            return List.of(prefix);
+        }
+        String name = name(prefix);
+        return access.grants(caller).stream()
+                .filter(grant -> grant.coversSomeConfig(Role.READ, prefix.namespace()))
+                .filter(grant -> grant.prefix().startsWith(name))
+                .map(grant -> new ConfigKey(
+                        prefix.namespace(),
+                        prefix.group(),
+                        prefix.dataId() + grant.prefix().substring(name.length())))
+                .toList();
+    }
+
     /** Tests whether a caller may read a configuration. Each test uses the present permissions. */
     public Predicate<ConfigKey> readable(Caller caller) {
         store.checkPresent();

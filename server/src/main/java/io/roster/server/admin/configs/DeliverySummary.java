@@ -115,7 +115,9 @@ final class DeliverySummary {
             states.add(Delivery.State.PENDING);
             return;
         }
-        states.add(wanted.version() == null ? Delivery.State.DELIVERED : delivery.state());
+        // A client need not report on a removal.
+        boolean isReported = wanted.version() != null || delivery.state() == Delivery.State.REJECTED;
+        states.add(isReported ? delivery.state() : Delivery.State.DELIVERED);
         if (showsNames.test(namespace)) {
             overridden.addAll(delivery.overridden().entrySet());
         }

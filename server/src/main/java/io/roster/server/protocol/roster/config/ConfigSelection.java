@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +47,20 @@ final class ConfigSelection {
     /** The whole names. */
     Stream<ConfigKey> names() {
         return selectors.entrySet().stream().filter(each -> !each.getValue()).map(Map.Entry::getKey);
+    }
+
+    Stream<Selector> selectors() {
+        return selectors.entrySet().stream().map(each -> new Selector(each.getKey(), each.getValue()));
+    }
+
+    /** Replaces each prefix with its parts. One without parts stays, so that its authorization fails. */
+    ConfigSelection narrowed(Function<ConfigKey, List<ConfigKey>> partsOfPrefix) {
+        return new ConfigSelection(selectors()
+                .flatMap(each -> {
+                    List<ConfigKey> parts = each.isPrefix() ? partsOfPrefix.apply(each.key()) : List.of();
+                    return parts.isEmpty() ? Stream.of(each) : parts.stream().map(part -> new Selector(part, true));
+                })
+                .toList());
     }
 
     boolean matches(ConfigKey key) {

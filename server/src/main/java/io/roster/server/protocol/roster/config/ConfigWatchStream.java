@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +82,12 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     /** What the caller wants; set before it is subscribed. */
     private volatile ConfigSelection selected = new ConfigSelection(List.of());
+
+    /** What the caller has asked for, if it gets only the readable parts of that; else null. */
+    private @Nullable ConfigSelection requested;
+
+    /** Whether the next event must say that the watch selects less than the caller has asked for. */
+    private boolean owesSelection;
 
     /** Whether a content is being read. */
     private boolean isReading;
@@ -146,6 +153,9 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         handlesOutdatedLogin = wanted.getHandlesOutdatedLogin();
         selected = new ConfigSelection(
                 wanted.getSelectorsList().stream().map(this::decode).toList());
+        if (wanted.getOnlyReadable()) {
+            narrow();
+        }
         listener.identify(caller, wanted);
         ConfigClient client = listener.client();
         if (wanted.getDecrypt()) {
@@ -183,6 +193,18 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
             // The first events are a read. They need no mark, because the watch sends what they have missed.
             var unused = parts.returning().readIndex().beforeRead().thenRun(() -> whileOpen(this::awaitRollouts));
         }
+    }
+
+    private void narrow() {
+        ConfigSelection whole = selected;
+        requested = whole;
+        selected = readablePartsOf(whole);
+        owesSelection = !selected.keys().equals(whole.keys());
+        memory.add(selected.keys().stream().mapToLong(ConfigKey::bytes).sum());
+    }
+
+    private ConfigSelection readablePartsOf(ConfigSelection whole) {
+        return whole.narrowed(prefix -> parts.permissions().readableParts(caller, prefix));
     }
 
     /** A caller that has no content yet may get a place in a rollout. */
@@ -249,6 +271,15 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         return new ConfigSelection.Selector(key, selector.getPrefix());
     }
 
+    private static ConfigSelector encode(ConfigSelection.Selector selector) {
+        return ConfigSelector.newBuilder()
+                .setNamespace(selector.key().namespace())
+                .setGroup(selector.key().group())
+                .setDataId(selector.key().dataId())
+                .setPrefix(selector.isPrefix())
+                .build();
+    }
+
     private void start() {
         isWatching = true;
         if (!hasEnded() && changed.isEmpty()) {
@@ -263,6 +294,9 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     private void authorize() {
+        if (requested != null && !readablePartsOf(requested).keys().equals(selected.keys())) {
+            throw RegistryException.unavailable("the permissions have changed; watch again");
+        }
         selected.keys().forEach(key -> parts.permissions().authorize(caller, Role.READ, key, WATCH));
         secrets.checkGrants();
     }
@@ -452,6 +486,10 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     private void send(ConfigEvent.Builder event) {
+        if (owesSelection) {
+            owesSelection = false;
+            selected.selectors().map(ConfigWatchStream::encode).forEach(event::addNarrowedTo);
+        }
         boolean isLast = changed.isEmpty();
         out().send(progress.stamped(event, isLast));
         progress.onEventSent(isLast);

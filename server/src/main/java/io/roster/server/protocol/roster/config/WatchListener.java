@@ -105,7 +105,7 @@ final class WatchListener {
 
     /** @param isLast whether the caller ends the watch on purpose */
     void onReport(ConfigKey key, Delivery report, boolean isLast) {
-        if (report.revision() != 0 || report.state() == Delivery.State.NEEDS_RESTART) {
+        if (report.revision() != 0 || report.state() != Delivery.State.APPLIED) {
             versions.onReport(key, secrets.withoutSecrets(report));
         } else if (!isLast && store.configs().resolve(key, client).version() == null) {
             versions.forgetReport(key);
