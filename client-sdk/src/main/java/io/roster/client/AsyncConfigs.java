@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The non-blocking form of {@link Configs}, returned by {@link RosterClient#asyncConfigs}. Thread-safe. Each future
@@ -31,6 +33,24 @@ public interface AsyncConfigs {
      */
     default CompletableFuture<Optional<Config>> getAsync(String dataId) {
         return getAsync(ConfigName.of(dataId));
+    }
+
+    /**
+     * Lists configurations by a prefix without blocking.
+     *
+     * @see Configs#list(ConfigName)
+     */
+    default CompletableFuture<List<ConfigName>> listAsync(ConfigName prefix) {
+        return CompletableFuture.failedFuture(ClientConfigs.unimplemented(this, "listAsync"));
+    }
+
+    /**
+     * Lists configurations of the default group by a prefix without blocking.
+     *
+     * @see Configs#list(ConfigName)
+     */
+    default CompletableFuture<List<ConfigName>> listAsync(String dataIdPrefix) {
+        return listAsync(ConfigName.of(dataIdPrefix));
     }
 
     /**
@@ -91,6 +111,24 @@ public interface AsyncConfigs {
     default CompletableFuture<Long> publishAsync(
             ConfigName name, String content, long expectedRevision, String message) {
         return publishAsync(name, content, expectedRevision);
+    }
+
+    /**
+     * Publishes a configuration if its syntax is right, without blocking.
+     *
+     * @see Configs#publish(ConfigName, String, PublishOptions)
+     */
+    default CompletableFuture<Long> publishAsync(ConfigName name, String content, PublishOptions options) {
+        return CompletableFuture.failedFuture(ClientConfigs.unimplemented(this, "publishAsync with options"));
+    }
+
+    /**
+     * Publishes a configuration of the default group if its syntax is right, without blocking.
+     *
+     * @see Configs#publish(ConfigName, String, PublishOptions)
+     */
+    default CompletableFuture<Long> publishAsync(String dataId, String content, PublishOptions options) {
+        return publishAsync(ConfigName.of(dataId), content, options);
     }
 
     /**
@@ -158,5 +196,61 @@ public interface AsyncConfigs {
      */
     default CompletableFuture<Subscription> watchAsync(String dataId, ConfigListener listener) {
         return watchAsync(ConfigName.of(dataId), listener);
+    }
+
+    /**
+     * Follows a configuration as a parsed value, without blocking.
+     *
+     * @see Configs#bind(ConfigName, Function)
+     */
+    default <T> CompletableFuture<BoundConfig<T>> bindAsync(ConfigName name, Function<String, ? extends T> parser) {
+        return CompletableFuture.failedFuture(ClientConfigs.unimplemented(this, "bindAsync"));
+    }
+
+    /**
+     * Follows a configuration of the default group as a parsed value, without blocking.
+     *
+     * @see Configs#bind(ConfigName, Function)
+     */
+    default <T> CompletableFuture<BoundConfig<T>> bindAsync(String dataId, Function<String, ? extends T> parser) {
+        return bindAsync(ConfigName.of(dataId), parser);
+    }
+
+    /**
+     * Follows an optional configuration as a parsed value, without blocking.
+     *
+     * @see Configs#bind(ConfigName, Function, Object)
+     */
+    default <T> CompletableFuture<BoundConfig<T>> bindAsync(
+            ConfigName name, Function<String, ? extends T> parser, T defaultValue) {
+        return CompletableFuture.failedFuture(ClientConfigs.unimplemented(this, "bindAsync"));
+    }
+
+    /**
+     * Follows an optional configuration of the default group as a parsed value, without blocking.
+     *
+     * @see Configs#bind(ConfigName, Function, Object)
+     */
+    default <T> CompletableFuture<BoundConfig<T>> bindAsync(
+            String dataId, Function<String, ? extends T> parser, T defaultValue) {
+        return bindAsync(ConfigName.of(dataId), parser, defaultValue);
+    }
+
+    /**
+     * Follows configurations by a prefix without blocking.
+     *
+     * @see Configs#watchPrefix(ConfigName, ConfigPrefixListener)
+     */
+    default CompletableFuture<Subscription> watchPrefixAsync(ConfigName prefix, ConfigPrefixListener listener) {
+        return CompletableFuture.failedFuture(ClientConfigs.unimplemented(this, "watchPrefixAsync"));
+    }
+
+    /**
+     * Follows configurations of the default group by a prefix without blocking.
+     *
+     * @see Configs#watchPrefix(ConfigName, ConfigPrefixListener)
+     */
+    default CompletableFuture<Subscription> watchPrefixAsync(String dataIdPrefix, ConfigPrefixListener listener) {
+        return watchPrefixAsync(ConfigName.of(dataIdPrefix), listener);
     }
 }

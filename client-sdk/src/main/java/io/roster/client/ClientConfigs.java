@@ -3,7 +3,9 @@
 package io.roster.client;
 
 import io.grpc.Status;
+import io.roster.client.internal.config.ConfigBinding;
 import io.roster.client.internal.config.ConfigCache;
+import io.roster.client.internal.config.ConfigListing;
 import io.roster.client.internal.config.ConfigMessages;
 import io.roster.client.internal.config.ConfigSubscriptions;
 import io.roster.client.internal.config.SecretsGrant;
@@ -16,9 +18,13 @@ import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.DeleteConfigRequest;
 import io.roster.proto.v1.PublishConfigRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +58,13 @@ final class ClientConfigs implements Configs, AsyncConfigs {
         this.timeoutMs = settings.timeoutMs();
     }
 
+    /** The failure of a method that an application's own implementation does not override. */
+    static RosterException unimplemented(Object implementation, String method) {
+        return new RosterException(
+                RosterException.Code.UNIMPLEMENTED,
+                implementation.getClass().getName() + " does not implement " + method);
+    }
+
     @Override
     public Optional<Config> get(ConfigName name) {
         return answers.await(calls.submit(new Get(name.within(namespace))));
@@ -60,6 +73,16 @@ final class ClientConfigs implements Configs, AsyncConfigs {
     @Override
     public CompletableFuture<Optional<Config>> getAsync(ConfigName name) {
         return answers.handOff(calls.submit(new Get(name.within(namespace))));
+    }
+
+    @Override
+    public List<ConfigName> list(ConfigName prefix) {
+        return answers.await(calls.submit(new ConfigListing(prefix.within(namespace), timeoutMs)));
+    }
+
+    @Override
+    public CompletableFuture<List<ConfigName>> listAsync(ConfigName prefix) {
+        return answers.handOff(calls.submit(new ConfigListing(prefix.within(namespace), timeoutMs)));
     }
 
     @Override
@@ -108,8 +131,24 @@ final class ClientConfigs implements Configs, AsyncConfigs {
         return answers.handOff(submitPublish(name, content, expectedRevision, message));
     }
 
+    @Override
+    public long publish(ConfigName name, String content, PublishOptions options) {
+        return answers.await(submitChecked(name, content, options));
+    }
+
+    @Override
+    public CompletableFuture<Long> publishAsync(ConfigName name, String content, PublishOptions options) {
+        return answers.handOff(submitChecked(name, content, options));
+    }
+
     private Call<Long> submitPublish(ConfigName name, String content, @Nullable Long expectedRevision, String message) {
-        return calls.submit(new Publish(name.within(namespace), content, expectedRevision, message));
+        return calls.submit(new Publish(name.within(namespace), content, expectedRevision, message, null));
+    }
+
+    private Call<Long> submitChecked(ConfigName name, String content, PublishOptions options) {
+        OptionalLong expected = options.expectedRevision();
+        Long expectedRevision = expected.isPresent() ? expected.getAsLong() : null;
+        return calls.submit(new Publish(name.within(namespace), content, expectedRevision, options.message(), options));
     }
 
     @Override
@@ -140,6 +179,70 @@ final class ClientConfigs implements Configs, AsyncConfigs {
     @Override
     public CompletableFuture<Void> unsubscribeAsync(ConfigName name, ConfigListener listener) {
         return answers.handOff(subscriptions.unsubscribe(name.within(namespace), listener));
+    }
+
+    @Override
+    public <T> BoundConfig<T> bind(ConfigName name, Function<String, ? extends T> parser) {
+        return this.<T>submitBind(name, parser, null).await();
+    }
+
+    @Override
+    public <T> CompletableFuture<BoundConfig<T>> bindAsync(ConfigName name, Function<String, ? extends T> parser) {
+        return this.<T>submitBind(name, parser, null).handOff();
+    }
+
+    @Override
+    public <T> BoundConfig<T> bind(ConfigName name, Function<String, ? extends T> parser, T defaultValue) {
+        return submitBind(name, parser, Objects.requireNonNull(defaultValue, "defaultValue"))
+                .await();
+    }
+
+    @Override
+    public <T> CompletableFuture<BoundConfig<T>> bindAsync(
+            ConfigName name, Function<String, ? extends T> parser, T defaultValue) {
+        return submitBind(name, parser, Objects.requireNonNull(defaultValue, "defaultValue"))
+                .handOff();
+    }
+
+    private <T> Opening<BoundConfig<T>> submitBind(
+            ConfigName name, Function<String, ? extends T> parser, @Nullable T defaultValue) {
+        ConfigBinding<T> binding = new ConfigBinding<>(name.within(namespace), parser, defaultValue, ciphertext);
+        Call<Void> call = subscriptions.bind(binding);
+        BoundConfig<T> bound = Watches.bound(binding::value, Watches.endedBy(() -> unsubscribe(name, binding)));
+        return new Opening<>(
+                answers,
+                call,
+                call.answer()
+                        .thenCompose(known -> subscriptions.firstValue(binding))
+                        .thenApply(accepted -> bound));
+    }
+
+    @Override
+    public Subscription watchPrefix(ConfigName prefix, ConfigPrefixListener listener) {
+        return submitWatch(prefix.within(namespace), listener).await();
+    }
+
+    @Override
+    public CompletableFuture<Subscription> watchPrefixAsync(ConfigName prefix, ConfigPrefixListener listener) {
+        return submitWatch(prefix.within(namespace), listener).handOff();
+    }
+
+    private Opening<Subscription> submitWatch(ConfigName prefix, ConfigPrefixListener listener) {
+        ConfigPrefixListener unique = Watches.uniqueForPrefix(listener);
+        Call<Void> call = subscriptions.watchPrefix(prefix, unique);
+        Subscription subscription = Watches.endedBy(() -> answers.await(subscriptions.endPrefixWatch(prefix, unique)));
+        return new Opening<>(answers, call, call.answer().thenApply(ready -> subscription));
+    }
+
+    /** A subscription that is being opened. The call is taken back if the application does not get the result. */
+    private record Opening<S>(Answers answers, Call<Void> call, CompletableFuture<S> result) {
+        S await() {
+            return answers.await(call, result);
+        }
+
+        CompletableFuture<S> handOff() {
+            return answers.handOff(call, result);
+        }
     }
 
     private final class Get extends UnaryCall<Optional<Config>> {
@@ -215,14 +318,23 @@ final class ClientConfigs implements Configs, AsyncConfigs {
         private final String content;
         private final @Nullable Long expectedRevision;
         private final String message;
+        /** Null if a syntax error is only a warning. */
+        private final @Nullable PublishOptions check;
+
         private boolean isSent;
 
-        Publish(ConfigName name, String content, @Nullable Long expectedRevision, String message) {
+        Publish(
+                ConfigName name,
+                String content,
+                @Nullable Long expectedRevision,
+                String message,
+                @Nullable PublishOptions check) {
             super("publish the configuration " + name, timeoutMs);
             this.name = name;
             this.content = content;
             this.expectedRevision = expectedRevision;
             this.message = message;
+            this.check = check;
         }
 
         @Override
@@ -232,6 +344,10 @@ final class ClientConfigs implements Configs, AsyncConfigs {
                     .setContent(content)
                     .setMessage(message)
                     .setRequestKey(requestKey());
+            if (check != null) {
+                request.setStrict(true);
+                check.type().ifPresent(request::setType);
+            }
             if (expectedRevision != null) {
                 if (isSent) {
                     // A server that knows no request keys would refuse it if the first request has taken effect.

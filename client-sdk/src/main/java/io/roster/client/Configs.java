@@ -3,7 +3,9 @@
 package io.roster.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Reads, publishes and follows configurations. {@link RosterClient#configs} returns the implementation. Thread-safe.
@@ -12,6 +14,9 @@ import java.util.Optional;
  * {@linkplain RosterClientBuilder#timeout timeout}, and throws {@link RosterException} if it fails.
  * {@link AsyncConfigs} has the non-blocking forms. A method that takes only a data ID uses the client's namespace and
  * {@link ServiceName#DEFAULT_GROUP}.
+ *
+ * <p>In your own implementation of this interface, {@code bind}, {@code list}, {@code watchPrefix} and a publish with
+ * options throw UNIMPLEMENTED unless you override them.
  */
 public interface Configs {
     /**
@@ -35,6 +40,21 @@ public interface Configs {
     }
 
     /**
+     * Lists the configurations of a group whose data IDs begin with a prefix, sorted by data ID. The list has only
+     * those that the client may read. It includes inherited ones, unless the server is older than 0.10.
+     *
+     * @param prefix the group, with the prefix as its data ID. An empty prefix selects the whole group
+     */
+    default List<ConfigName> list(ConfigName prefix) {
+        throw ClientConfigs.unimplemented(this, "list");
+    }
+
+    /** Lists configurations of the default group; see {@link #list(ConfigName)}. */
+    default List<ConfigName> list(String dataIdPrefix) {
+        return list(ConfigName.of(dataIdPrefix));
+    }
+
+    /**
      * Returns how long ago a configuration was saved, if the client last took it from the
      * {@linkplain RosterClientBuilder#localCache local cache}. Such a version may be stale. The result is empty once a
      * server has sent the configuration. Does not block.
@@ -48,7 +68,8 @@ public interface Configs {
      * reads from the same server reflect it. Other members of a cluster may lag behind. After
      * {@link RosterException.Code#TIMEOUT}, the content may or may not have been published.
      *
-     * <p>The client logs the server's warnings about the content, such as a syntax error.
+     * <p>The client logs the server's warnings about the content, such as a syntax error. To reject such content,
+     * use {@link #publish(ConfigName, String, PublishOptions)}.
      *
      * @return the revision of the published version
      */
@@ -98,6 +119,26 @@ public interface Configs {
      */
     default long publish(ConfigName name, String content, long expectedRevision, String message) {
         return publish(name, content, expectedRevision);
+    }
+
+    /**
+     * Publishes a configuration only if its syntax is right, as {@code roster config put} does; see
+     * {@link #publish(ConfigName, String)}.
+     *
+     * @return the revision of the published version
+     * @throws RosterException INVALID_ARGUMENT, with the line, if the content has a syntax error. FAILED_PRECONDITION
+     *     if it has the configuration's first sealed value while listeners lack the secrets grant
+     */
+    default long publish(ConfigName name, String content, PublishOptions options) {
+        throw ClientConfigs.unimplemented(this, "publish with options");
+    }
+
+    /**
+     * Publishes a configuration of the default group only if its syntax is right; see
+     * {@link #publish(ConfigName, String, PublishOptions)}.
+     */
+    default long publish(String dataId, String content, PublishOptions options) {
+        return publish(ConfigName.of(dataId), content, options);
     }
 
     /**
@@ -161,5 +202,77 @@ public interface Configs {
      */
     default Subscription watch(String dataId, ConfigListener listener) {
         return watch(ConfigName.of(dataId), listener);
+    }
+
+    /**
+     * Follows a configuration as a parsed value. This method returns once the parser has accepted the current version,
+     * so the application never runs without a value. If no server responds, it uses the
+     * {@linkplain RosterClientBuilder#localCache local cache}. It ignores {@link RosterClientBuilder#subscribeOffline}.
+     *
+     * <p>If the parser rejects a later version, or the configuration is deleted, the last value stays. The client logs
+     * that, and reports it to the server as rejected.
+     *
+     * <pre>{@code
+     * BoundConfig<Integer> limit = client.configs().bind("limit.txt", Integer::valueOf);
+     * if (orders.size() > limit.get()) { ... }
+     * }</pre>
+     *
+     * @param parser turns a content into an immutable or thread-safe value, and rejects it by throwing an exception or
+     *     returning null. It runs on the {@linkplain RosterClientBuilder#listenerExecutor listener executor}. Its first
+     *     call has a timeout of its own
+     * @throws RosterException FAILED_PRECONDITION if the parser rejects the current version, NOT_FOUND if the
+     *     configuration does not exist, or TIMEOUT. A call that throws leaves no subscription
+     */
+    default <T> BoundConfig<T> bind(ConfigName name, Function<String, ? extends T> parser) {
+        throw ClientConfigs.unimplemented(this, "bind");
+    }
+
+    /** Follows a configuration of the default group as a parsed value; see {@link #bind(ConfigName, Function)}. */
+    default <T> BoundConfig<T> bind(String dataId, Function<String, ? extends T> parser) {
+        return bind(ConfigName.of(dataId), parser);
+    }
+
+    /**
+     * Follows an optional configuration as a parsed value; see {@link #bind(ConfigName, Function)}.
+     *
+     * @param defaultValue the value while the configuration does not exist, also after its deletion. It replaces
+     *     neither rejected content nor a server that does not respond
+     */
+    default <T> BoundConfig<T> bind(ConfigName name, Function<String, ? extends T> parser, T defaultValue) {
+        throw ClientConfigs.unimplemented(this, "bind");
+    }
+
+    /**
+     * Follows an optional configuration of the default group as a parsed value; see
+     * {@link #bind(ConfigName, Function, Object)}.
+     */
+    default <T> BoundConfig<T> bind(String dataId, Function<String, ? extends T> parser, T defaultValue) {
+        return bind(ConfigName.of(dataId), parser, defaultValue);
+    }
+
+    /**
+     * Follows all configurations of a group whose data IDs begin with a prefix, up to 100,000, until the returned
+     * subscription is closed. This method returns when the listener has been called for each one that exists. The
+     * local cache does not save them.
+     *
+     * <p>After a reconnect, the listener gets what has changed meanwhile, including deletions. A server that lags
+     * behind, or has started empty, removes nothing that it merely lacks.
+     *
+     * <p>The listener gets only what the client may read, and no ciphertext unless the policy is
+     * {@link CiphertextPolicy#IGNORE}. If the client loses its permission for the whole prefix, the listener is not
+     * called until it has one again.
+     *
+     * @param prefix the group, with the prefix as its data ID. An empty prefix selects the whole group
+     * @throws RosterException PERMISSION_DENIED if the client may read no part of the prefix. A server older than 0.10
+     *     demands the permission for all of it. The listener may have been called before this method throws
+     * @see RosterClientBuilder#subscribeOffline
+     */
+    default Subscription watchPrefix(ConfigName prefix, ConfigPrefixListener listener) {
+        throw ClientConfigs.unimplemented(this, "watchPrefix");
+    }
+
+    /** Follows configurations of the default group; see {@link #watchPrefix(ConfigName, ConfigPrefixListener)}. */
+    default Subscription watchPrefix(String dataIdPrefix, ConfigPrefixListener listener) {
+        return watchPrefix(ConfigName.of(dataIdPrefix), listener);
     }
 }

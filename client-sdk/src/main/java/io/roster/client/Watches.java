@@ -24,6 +24,24 @@ final class Watches {
                 : new OfConfig(listener);
     }
 
+    static ConfigPrefixListener uniqueForPrefix(ConfigPrefixListener listener) {
+        return new OfPrefix(listener);
+    }
+
+    static <T> BoundConfig<T> bound(Supplier<T> value, Subscription subscription) {
+        return new BoundConfig<>() {
+            @Override
+            public T get() {
+                return value.get();
+            }
+
+            @Override
+            public void close() {
+                subscription.close();
+            }
+        };
+    }
+
     static Subscription endedBy(Runnable unsubscribe) {
         return () -> {
             try {
@@ -83,6 +101,17 @@ final class Watches {
         @Override
         public void onChange(Optional<Config> config) {
             listener().onChange(config);
+        }
+    }
+
+    private static final class OfPrefix extends WrappedListener<ConfigPrefixListener> implements ConfigPrefixListener {
+        OfPrefix(ConfigPrefixListener listener) {
+            super(listener);
+        }
+
+        @Override
+        public void onChange(ConfigName name, Optional<Config> config) {
+            listener().onChange(name, config);
         }
     }
 

@@ -6,10 +6,12 @@ import io.roster.client.Config;
 import io.roster.client.ConfigName;
 import io.roster.client.internal.session.Session;
 import io.roster.proto.v1.ConfigKey;
+import io.roster.proto.v1.ConfigSelector;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.GetConfigRequest;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Converts between configurations and their messages. Any thread. */
 public final class ConfigMessages {
@@ -30,6 +32,29 @@ public final class ConfigMessages {
                 .setGroup(name.group())
                 .setDataId(name.dataId())
                 .build();
+    }
+
+    public static ConfigName name(ConfigKey key) {
+        return new ConfigName(key.getNamespace(), key.getGroup(), key.getDataId());
+    }
+
+    /** Selects one configuration, unless the caller makes it a prefix. */
+    static ConfigSelector.Builder selector(ConfigName name) {
+        return ConfigSelector.newBuilder()
+                .setNamespace(String.valueOf(name.namespace()))
+                .setGroup(name.group())
+                .setDataId(name.dataId());
+    }
+
+    /** Each reconnect repeats the last version. A large content is not requested again for that. */
+    static Configuration withKnownContent(Configuration config, @Nullable Configuration last) {
+        return last != null
+                        && last.hasContent()
+                        && !config.hasContent()
+                        && config.getRevision() == last.getRevision()
+                        && config.getMd5().equals(last.getMd5())
+                ? config.toBuilder().setContent(last.getContent()).build()
+                : config;
     }
 
     /** A read that names the client as its watches do, so that both get the same version. */
@@ -54,9 +79,8 @@ public final class ConfigMessages {
         if (message.getRemoved()) {
             return Optional.empty();
         }
-        ConfigKey key = message.getKey();
         return Optional.of(new Config(
-                new ConfigName(key.getNamespace(), key.getGroup(), key.getDataId()),
+                name(message.getKey()),
                 message.getContent(),
                 message.getRevision(),
                 message.getMd5(),

@@ -8,21 +8,16 @@ import io.roster.client.Config;
 import io.roster.client.ConfigListener;
 import io.roster.client.ConfigName;
 import io.roster.client.RosterException;
-import io.roster.client.internal.loop.Backoff;
-import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.ProtoMapper;
 import io.roster.client.internal.session.Rejection;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.UnaryCall;
 import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.ConfigFailure;
-import io.roster.proto.v1.ConfigGrpc;
-import io.roster.proto.v1.ConfigSelector;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.WatchConfigsRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -34,17 +29,12 @@ import org.slf4j.LoggerFactory;
  * The subscription of a client to one configuration: a stream of the server, which is opened again when it breaks, and the
  * listeners. Loop only.
  */
-final class ConfigSubscription {
+final class ConfigSubscription implements WatchStream.Owner {
     private static final Logger log = LoggerFactory.getLogger(ConfigSubscription.class);
 
-    /** The content of a long configuration must be requested. */
-    private static final long GET_TIMEOUT_MS = 10_000;
-
-    private final EventLoop loop;
     private final ConfigName name;
-    private final Map<String, String> labels;
     private final CiphertextPolicy ciphertext;
-    private final Backoff backoff;
+    private final WatchStream stream;
     private final ConfigCache cache;
     private final FallbackVersion fallback = new FallbackVersion();
     private final List<ConfigMailbox> mailboxes = new ArrayList<>();
@@ -75,31 +65,13 @@ final class ConfigSubscription {
     /** Whether the content of the last event is being requested. */
     private boolean isFetching;
 
-    /** Those of the present stream, from its first event on. */
-    private @Nullable WatchReports reports;
-
     /** The client has all changes until this revision. */
     private long revision;
 
-    private @Nullable Runnable stream;
-    /** The number of the present stream. Events of earlier ones are ignored. */
-    private int number;
-
-    private int attempt;
-    private EventLoop.@Nullable Timer retry;
-
-    ConfigSubscription(
-            EventLoop loop,
-            ConfigName name,
-            Map<String, String> labels,
-            CiphertextPolicy ciphertext,
-            Backoff backoff,
-            ConfigCache cache) {
-        this.loop = loop;
+    ConfigSubscription(ConfigName name, WatchSettings settings, ConfigCache cache) {
         this.name = name;
-        this.labels = labels;
-        this.ciphertext = ciphertext;
-        this.backoff = backoff;
+        this.ciphertext = settings.ciphertext();
+        this.stream = new WatchStream(settings, this);
         this.cache = cache;
     }
 
@@ -141,55 +113,26 @@ final class ConfigSubscription {
         }
     }
 
-    /** Continues on a session. */
-    void open(Session session) {
+    @Override
+    public void open(Session session) {
         endStream();
-        int opened = number;
-        WatchReports next = new WatchReports(loop, session, name, backoff);
-        Session.Renewal renewal = session.renewalOfLogin();
         WatchConfigsRequest.Builder request = WatchConfigsRequest.newBuilder()
-                .addSelectors(ConfigSelector.newBuilder()
-                        .setNamespace(String.valueOf(name.namespace()))
-                        .setGroup(name.group())
-                        .setDataId(name.dataId()))
-                .setAfterRevision(revision)
-                .setWatchId(next.watchId())
-                .setProcess(session.hello().getProcess())
-                .putAllLabels(labels)
-                .setDecrypt(true)
-                .setIgnoresCiphertext(ciphertext == CiphertextPolicy.IGNORE)
-                .setHandlesOutdatedLogin(renewal != null)
-                .setClientIp(session.hello().getClientIp());
+                .addSelectors(ConfigMessages.selector(name))
+                .setAfterRevision(revision);
         Configuration last = lastReceived();
         if (last != null) {
             // The server's data may have been restored meanwhile.
             request.setResyncRevision(last.getRemoved() ? 0 : last.getRevision());
         }
-        stream = session.stream(
-                ConfigGrpc.getWatchMethod(),
-                request.build(),
-                event -> {
-                    if (opened == number) {
-                        reports = next;
-                        onEvent(session, event);
-                        if (event.getFailure().getLoginOutdated() && renewal != null && retry == null) {
-                            reopenWithNewLogin(session, renewal, opened, 0);
-                        }
-                    }
-                },
-                (status, retryAfterMs) -> {
-                    if (opened == number) {
-                        onEnd(session, status, retryAfterMs);
-                    }
-                });
+        stream.open(session, request);
     }
 
     private @Nullable Configuration lastReceived() {
         return withheld != null ? withheld : latest;
     }
 
-    private void onEvent(Session session, ConfigEvent event) {
-        attempt = 0;
+    @Override
+    public void onEvent(Session session, ConfigEvent event) {
         isDenied = false;
         isUndecryptable = event.hasFailure() || (isUndecryptable && !event.hasConfig());
         isUnconfirmed = isUndecryptable || (event.getUnconfirmed() && !event.hasConfig());
@@ -199,7 +142,7 @@ final class ConfigSubscription {
         if (isUnconfirmed) {
             return;
         }
-        Configuration config = withKnownContent(event.getConfig());
+        Configuration config = ConfigMessages.withKnownContent(event.getConfig(), lastReceived());
         if (event.getResync()) {
             revision = 0;
             fallback.onResync();
@@ -239,60 +182,15 @@ final class ConfigSubscription {
         endWaiting(new Rejection(new RosterException(RosterException.Code.FAILED_PRECONDITION, message), 0));
     }
 
-    /** The stream stays open until the login succeeds, so that operators see a listener that lacks the secret. */
-    private void reopenWithNewLogin(Session session, Session.Renewal renewal, int opened, int failures) {
-        renewal.attempt(isRenewed -> {
-            if (opened != number) {
-                return;
-            }
-            if (isRenewed) {
-                open(session);
-                return;
-            }
-            if (failures == 0) {
-                log.warn(
-                        "cannot decrypt the new version of {} until the client has logged in again, and that login failed;"
-                                + " its listeners keep the last content. Check the client's credentials",
-                        name);
-            }
-            retry = loop.schedule(
-                    backoff.delayMs(failures), () -> reopenWithNewLogin(session, renewal, opened, failures + 1));
-        });
-    }
-
-    /** Each reconnect repeats the version. A large content is not requested again for that. */
-    private Configuration withKnownContent(Configuration config) {
-        Configuration last = lastReceived();
-        return last != null
-                        && last.hasContent()
-                        && !config.hasContent()
-                        && config.getRevision() == last.getRevision()
-                        && config.getMd5().equals(last.getMd5())
-                ? config.toBuilder().setContent(last.getContent()).build()
-                : config;
-    }
-
-    /** Requests a content that is too long for an event. */
     private void get(Session session) {
-        int opened = number;
         int version = versions;
-        session.call(
-                ConfigGrpc.getGetMethod(),
-                ConfigMessages.get(name, labels, session),
-                GET_TIMEOUT_MS,
-                found -> {
-                    if (opened == number && version == versions) {
-                        isFetching = false;
-                        revision = Math.max(revision, found.getRevision());
-                        onReceived(marked(found, session));
-                    }
-                },
-                (status, retryAfterMs) -> {
-                    // The configuration was removed before this request. The next event reports that.
-                    if (opened == number && status.getCode() != Status.Code.NOT_FOUND) {
-                        onEnd(session, status, retryAfterMs);
-                    }
-                });
+        stream.get(session, name, found -> {
+            if (found != null && version == versions) {
+                isFetching = false;
+                revision = Math.max(revision, found.getRevision());
+                onReceived(marked(found, session));
+            }
+        });
     }
 
     /** See {@link SecretsGrant#marked}. */
@@ -326,7 +224,7 @@ final class ConfigSubscription {
         // An earlier version may have the same secret in plain text.
         cache.onDenied(name);
         onDenied();
-        report(version.getRevision(), Outcome.rejected("permission denied: " + SecretsGrant.MISSING));
+        report(version.getRevision(), SecretsGrant.REJECTION);
         endWaiting(denial());
     }
 
@@ -371,8 +269,8 @@ final class ConfigSubscription {
         Outcome outcome = outcome(ConfigMessages.config(version));
         if (version.getRemoved()) {
             cache.save(name, version);
-            // The application may need a restart to drop the removed values. A removal cannot be rejected.
-            if (hadContent && outcome != null && !outcome.isRejected()) {
+            // The application may need a restart to drop the removed values, or it may keep them.
+            if (hadContent && outcome != null) {
                 report(0, outcome);
             }
             return;
@@ -390,8 +288,8 @@ final class ConfigSubscription {
     }
 
     private void report(long ofRevision, Outcome outcome) {
-        if (reports != null && !isUnconfirmed && !isFetching) {
-            reports.report(ofRevision, outcome);
+        if (!isUnconfirmed && !isFetching) {
+            stream.report(name, ofRevision, outcome);
         }
     }
 
@@ -427,7 +325,8 @@ final class ConfigSubscription {
         ended.forEach(done -> done.accept(refusal));
     }
 
-    private void onEnd(Session session, Status status, long retryAfterMs) {
+    @Override
+    public void onEnd(Session session, Status status, long retryAfterMs) {
         endStream();
         if (ProtoMapper.isDenial(status.getCode().name())) {
             cache.onDenied(name);
@@ -439,7 +338,7 @@ final class ConfigSubscription {
             endWaiting(new Rejection(refusal, retryAfterMs));
         }
         if (hasListeners()) {
-            retry = loop.schedule(backoff.delayMs(attempt++, retryAfterMs), () -> open(session));
+            stream.reopenLater(session, retryAfterMs);
         }
     }
 
@@ -449,21 +348,9 @@ final class ConfigSubscription {
     }
 
     private void endStream() {
-        number++;
         isFetching = false;
         isUndecryptable = false;
-        if (reports != null) {
-            reports.end();
-            reports = null;
-        }
-        if (retry != null) {
-            retry.cancel();
-            retry = null;
-        }
-        if (stream != null) {
-            stream.run();
-            stream = null;
-        }
+        stream.end();
     }
 
     /**
@@ -471,9 +358,8 @@ final class ConfigSubscription {
      * server knows that this is no crash.
      */
     CompletableFuture<Void> close() {
-        number++;
         mailboxes.forEach(ConfigMailbox::close);
         mailboxes.clear();
-        return (reports == null ? CompletableFuture.allOf() : reports.leave()).thenRun(this::endStream);
+        return stream.close();
     }
 }

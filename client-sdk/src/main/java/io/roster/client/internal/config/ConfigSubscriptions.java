@@ -5,6 +5,8 @@ package io.roster.client.internal.config;
 import io.roster.client.CiphertextPolicy;
 import io.roster.client.ConfigListener;
 import io.roster.client.ConfigName;
+import io.roster.client.ConfigPrefixListener;
+import io.roster.client.RosterException;
 import io.roster.client.internal.loop.Backoff;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.Call;
@@ -12,7 +14,6 @@ import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.Rejection;
 import io.roster.client.internal.session.Session;
 import io.roster.proto.v1.Configuration;
-import io.roster.proto.v1.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -26,14 +27,19 @@ public final class ConfigSubscriptions {
     private static final long FIRST_RETRY_MS = 200;
     private static final long LAST_RETRY_MS = 10_000;
 
+    /**
+     * Each name and each prefix has a stream, and a server allows 10,000 calls on a connection. gRPC queues all further
+     * calls, so the streams must leave room for reads and reports.
+     */
+    private static final int MAX_STREAMS = 9_900;
+
     private final EventLoop loop;
     private final Calls calls;
     private final ConfigCache cache;
     private final Executor listeners;
-    private final Map<String, String> labels;
-    private final CiphertextPolicy ciphertext;
-    private final Backoff backoff;
+    private final WatchSettings settings;
     private final Map<ConfigName, ConfigSubscription> all = new LinkedHashMap<>();
+    private final Map<ConfigPrefixListener, PrefixWatch> prefixes = new LinkedHashMap<>();
     private @Nullable Session session;
 
     /** Completes when the streams of all ended subscriptions have ended. */
@@ -55,14 +61,26 @@ public final class ConfigSubscriptions {
         this.calls = calls;
         this.cache = cache;
         this.listeners = listeners;
-        this.labels = labels;
-        this.ciphertext = ciphertext;
-        this.backoff = new Backoff(FIRST_RETRY_MS, LAST_RETRY_MS, random);
+        this.settings = new WatchSettings(loop, labels, ciphertext, new Backoff(FIRST_RETRY_MS, LAST_RETRY_MS, random));
     }
 
     /** Subscribes a listener; the call has its answer when the first content is known. */
     public Call<@Nullable Void> subscribe(ConfigName name, ConfigListener listener) {
-        return calls.submit(new Subscribe(name, Objects.requireNonNull(listener, "listener")));
+        return calls.submit(new Subscribe(
+                "subscribe to the configuration " + name, name, Objects.requireNonNull(listener, "listener")));
+    }
+
+    /** Subscribes a binding; see {@link #firstValue}. It needs a content, so it never continues offline. */
+    public Call<@Nullable Void> bind(ConfigBinding<?> binding) {
+        return calls.submit(new Subscribe(binding.operation(), binding.name(), binding) {
+            @Override
+            protected void continueOffline() {}
+        });
+    }
+
+    /** Completes when a binding whose content is known has a value, and fails if it gets none. */
+    public CompletableFuture<@Nullable Void> firstValue(ConfigBinding<?> binding) {
+        return calls.submit(new FirstValueCall(loop, binding)).answer();
     }
 
     public Call<@Nullable Void> unsubscribe(ConfigName name, ConfigListener listener) {
@@ -70,6 +88,25 @@ public final class ConfigSubscriptions {
             @Override
             protected void begin() {
                 remove(name, listener);
+                answer().complete(null);
+            }
+        });
+    }
+
+    /**
+     * Opens a watch of a prefix; the call has its answer when the listener has had all configurations.
+     *
+     * @param listener equal to no other
+     */
+    public Call<@Nullable Void> watchPrefix(ConfigName prefix, ConfigPrefixListener listener) {
+        return calls.submit(new WatchPrefix(listener, new PrefixWatch(prefix, listener, listeners, settings)));
+    }
+
+    public Call<@Nullable Void> endPrefixWatch(ConfigName prefix, ConfigPrefixListener listener) {
+        return calls.submit(new LocalCall("end the watch of the configurations " + prefix + '*') {
+            @Override
+            protected void begin() {
+                remove(listener);
                 answer().complete(null);
             }
         });
@@ -105,28 +142,13 @@ public final class ConfigSubscriptions {
         }
     }
 
-    /** A call that needs no request of its own. */
-    private abstract static class LocalCall extends Call<@Nullable Void> {
-        LocalCall(String operation) {
-            super(operation);
-        }
-
-        @Override
-        protected void sendOn(Session next) {}
-
-        @Override
-        protected @Nullable Void accepted(Reply reply) {
-            return null;
-        }
-    }
-
-    private final class Subscribe extends LocalCall {
+    private class Subscribe extends LocalCall {
         private final ConfigName name;
         private final ConfigListener listener;
         private boolean isAdded;
 
-        Subscribe(ConfigName name, ConfigListener listener) {
-            super("subscribe to the configuration " + name);
+        Subscribe(String operation, ConfigName name, ConfigListener listener) {
+            super(operation);
             this.name = name;
             this.listener = listener;
         }
@@ -134,8 +156,12 @@ public final class ConfigSubscriptions {
         @Override
         protected void begin() {
             ConfigSubscription present = all.get(name);
+            if (present == null && isFull()) {
+                fail(tooMany(operation()));
+                return;
+            }
             ConfigSubscription subscription =
-                    present == null ? new ConfigSubscription(loop, name, labels, ciphertext, backoff, cache) : present;
+                    present == null ? new ConfigSubscription(name, settings, cache) : present;
             isAdded = subscription.add(new ConfigMailbox(name, listener, listeners, loop, subscription::onOutcome));
             subscription.whenKnown(this::onKnown);
             if (present == null) {
@@ -188,12 +214,86 @@ public final class ConfigSubscriptions {
         }
     }
 
+    private final class WatchPrefix extends LocalCall {
+        private final ConfigPrefixListener listener;
+        private final PrefixWatch watch;
+
+        WatchPrefix(ConfigPrefixListener listener, PrefixWatch watch) {
+            super(watch.operation());
+            this.listener = listener;
+            this.watch = watch;
+        }
+
+        @Override
+        protected void begin() {
+            if (isFull()) {
+                fail(tooMany(operation()));
+                return;
+            }
+            prefixes.put(listener, watch);
+            watch.whenReady(this::onReady);
+            if (session != null) {
+                watch.open(session);
+            }
+        }
+
+        private void onReady(@Nullable Rejection rejection) {
+            if (rejection == null) {
+                answer().complete(null);
+                return;
+            }
+            failOrRetry(rejection);
+            if (!answer().isDone()) {
+                // The watch opens its stream again by itself.
+                watch.whenReady(this::onReady);
+            }
+        }
+
+        @Override
+        protected boolean isRead() {
+            return true;
+        }
+
+        @Override
+        protected void continueOffline() {
+            answer().complete(null);
+        }
+
+        @Override
+        protected String onTimeout() {
+            return watch.hasArrived() ? "; the configurations have arrived, but the listener has not had all" : "";
+        }
+
+        @Override
+        protected void undo() {
+            remove(listener);
+        }
+    }
+
+    private boolean isFull() {
+        return all.size() + prefixes.size() >= MAX_STREAMS;
+    }
+
+    private static RosterException tooMany(String operation) {
+        return new RosterException(
+                RosterException.Code.RESOURCE_EXHAUSTED,
+                operation + ": the client already follows " + MAX_STREAMS
+                        + " configurations and prefixes. Follow many configurations with one watchPrefix instead");
+    }
+
+    private void remove(ConfigPrefixListener listener) {
+        PrefixWatch watch = prefixes.remove(listener);
+        if (watch != null) {
+            onClosing(watch.close());
+        }
+    }
+
     private void remove(ConfigName name, ConfigListener listener) {
         ConfigSubscription subscription = all.get(name);
         if (subscription != null) {
             subscription.remove(listener);
             if (!subscription.hasListeners()) {
-                end(subscription);
+                onClosing(subscription.close());
                 all.remove(name);
             }
         }
@@ -203,12 +303,14 @@ public final class ConfigSubscriptions {
     public void resume(Session next) {
         session = next;
         all.values().forEach(subscription -> subscription.open(next));
+        prefixes.values().forEach(watch -> watch.open(next));
     }
 
     /** The session has ended. */
     public void onLost() {
         session = null;
         all.values().forEach(ConfigSubscription::onLost);
+        prefixes.values().forEach(PrefixWatch::endStream);
     }
 
     /** A server has denied the client access. */
@@ -218,12 +320,14 @@ public final class ConfigSubscriptions {
 
     /** Ends all subscriptions. Completes when their streams have ended. */
     public CompletableFuture<Void> close() {
-        all.values().forEach(this::end);
+        all.values().forEach(subscription -> onClosing(subscription.close()));
         all.clear();
+        prefixes.values().forEach(watch -> onClosing(watch.close()));
+        prefixes.clear();
         return left;
     }
 
-    private void end(ConfigSubscription subscription) {
-        left = CompletableFuture.allOf(left, subscription.close());
+    private void onClosing(CompletableFuture<Void> closed) {
+        left = CompletableFuture.allOf(left, closed);
     }
 }

@@ -12,6 +12,9 @@ public final class SecretsGrant {
     /** What operators see as the reason of the rejection. */
     static final String MISSING = "the client lacks the secrets grant (\"secrets\": true) to decrypt its sealed values";
 
+    /** The report about a version that listeners do not get. */
+    static final Outcome REJECTION = Outcome.rejected("permission denied: " + MISSING);
+
     private SecretsGrant() {}
 
     /** The failure of a read or a subscription. */

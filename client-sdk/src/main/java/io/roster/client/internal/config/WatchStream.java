@@ -1,0 +1,191 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.client.internal.config;
+
+import io.grpc.Status;
+import io.roster.client.CiphertextPolicy;
+import io.roster.client.ConfigName;
+import io.roster.client.internal.loop.EventLoop;
+import io.roster.client.internal.session.Session;
+import io.roster.proto.v1.ConfigEvent;
+import io.roster.proto.v1.ConfigGrpc;
+import io.roster.proto.v1.Configuration;
+import io.roster.proto.v1.WatchConfigsRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The Watch calls of one subscription: one at a time, and a new one when it breaks. Loop only. */
+final class WatchStream {
+    private static final Logger log = LoggerFactory.getLogger(WatchStream.class);
+
+    /** The content of a long configuration must be requested. */
+    private static final long GET_TIMEOUT_MS = 10_000;
+
+    /** The subscription. It is called only about the present call. */
+    interface Owner {
+        /** Continues on a session, with {@link WatchStream#open}. */
+        void open(Session session);
+
+        void onEvent(Session session, ConfigEvent event);
+
+        /** The call has ended, or a request for a content has failed. */
+        void onEnd(Session session, Status status, long retryAfterMs);
+    }
+
+    private final WatchSettings settings;
+    private final Owner owner;
+
+    /** Those of the present call, from its first event on. */
+    private @Nullable WatchReports reports;
+
+    private @Nullable Runnable cancel;
+
+    /** The number of the present call. Events of earlier ones are ignored. */
+    private int number;
+
+    private int attempt;
+    private EventLoop.@Nullable Timer retry;
+
+    WatchStream(WatchSettings settings, Owner owner) {
+        this.settings = settings;
+        this.owner = owner;
+    }
+
+    /**
+     * Replaces the present call.
+     *
+     * @param request has the selector and the revisions
+     */
+    void open(Session session, WatchConfigsRequest.Builder request) {
+        end();
+        int opened = number;
+        WatchReports next = new WatchReports(settings.loop(), session, request.getSelectors(0), settings.backoff());
+        Session.Renewal renewal = session.renewalOfLogin();
+        request.setWatchId(next.watchId())
+                .setProcess(session.hello().getProcess())
+                .putAllLabels(settings.labels())
+                .setDecrypt(true)
+                .setIgnoresCiphertext(settings.ciphertext() == CiphertextPolicy.IGNORE)
+                .setHandlesOutdatedLogin(renewal != null)
+                .setClientIp(session.hello().getClientIp());
+        cancel = session.stream(
+                ConfigGrpc.getWatchMethod(),
+                request.build(),
+                event -> {
+                    if (opened == number) {
+                        reports = next;
+                        attempt = 0;
+                        owner.onEvent(session, event);
+                        if (event.getFailure().getLoginOutdated() && renewal != null && retry == null) {
+                            ConfigName name = ConfigMessages.name(event.getFailure().getKey());
+                            reopenWithNewLogin(session, renewal, name, opened, 0);
+                        }
+                    }
+                },
+                (status, retryAfterMs) -> {
+                    if (opened == number) {
+                        owner.onEnd(session, status, retryAfterMs);
+                    }
+                });
+    }
+
+    /** The call stays open until the login succeeds, so that operators see a listener that lacks the secret. */
+    private void reopenWithNewLogin(
+            Session session, Session.Renewal renewal, ConfigName name, int opened, int failures) {
+        renewal.attempt(isRenewed -> {
+            if (opened != number) {
+                return;
+            }
+            if (isRenewed) {
+                owner.open(session);
+                return;
+            }
+            if (retry != null && failures == 0) {
+                // Another configuration of the call has needed the same login.
+                return;
+            }
+            if (failures == 0) {
+                log.warn(
+                        "cannot decrypt the new version of {} until the client has logged in again, and that login failed;"
+                                + " its listeners keep the last content. Check the client's credentials",
+                        name);
+            }
+            retry = settings.loop()
+                    .schedule(
+                            settings.backoff().delayMs(failures),
+                            () -> reopenWithNewLogin(session, renewal, name, opened, failures + 1));
+        });
+    }
+
+    /**
+     * Requests a content that is too long for an event.
+     *
+     * @param onResponse gets null if the configuration was removed before this request. The next event reports that
+     */
+    void get(Session session, ConfigName name, Consumer<@Nullable Configuration> onResponse) {
+        int opened = number;
+        session.call(
+                ConfigGrpc.getGetMethod(),
+                ConfigMessages.get(name, settings.labels(), session),
+                GET_TIMEOUT_MS,
+                found -> {
+                    if (opened == number) {
+                        onResponse.accept(found);
+                    }
+                },
+                (status, retryAfterMs) -> {
+                    if (opened != number) {
+                        return;
+                    }
+                    if (status.getCode() == Status.Code.NOT_FOUND) {
+                        onResponse.accept(null);
+                    } else {
+                        owner.onEnd(session, status, retryAfterMs);
+                    }
+                });
+    }
+
+    /** No effect before the first event of a call. */
+    void report(ConfigName name, long revision, Outcome outcome) {
+        if (reports != null) {
+            reports.report(name, revision, outcome);
+        }
+    }
+
+    /** @param retryAfterMs the delay that the server asks for, or 0 */
+    void reopenLater(Session session, long retryAfterMs) {
+        retry = settings.loop()
+                .schedule(settings.backoff().delayMs(attempt++, retryAfterMs), () -> owner.open(session));
+    }
+
+    /** Ends the present call at once. */
+    void end() {
+        number++;
+        if (reports != null) {
+            reports.end();
+            reports = null;
+        }
+        cancelRetry();
+        if (cancel != null) {
+            cancel.run();
+            cancel = null;
+        }
+    }
+
+    /** Passes on no more events. The call ends, and the future completes, when the server knows that this is no crash. */
+    CompletableFuture<Void> close() {
+        number++;
+        cancelRetry();
+        return (reports == null ? CompletableFuture.allOf() : reports.leave()).thenRun(this::end);
+    }
+
+    private void cancelRetry() {
+        if (retry != null) {
+            retry.cancel();
+            retry = null;
+        }
+    }
+}
