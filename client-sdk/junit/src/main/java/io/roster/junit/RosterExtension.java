@@ -22,7 +22,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /**
  * A JUnit extension that runs a real, empty Roster server in the test's JVM, on free ports of 127.0.0.1. In a static
  * field, one server serves all tests of the class. In an instance field, each test gets its own server. The data is in
- * a temporary directory, which is deleted when the server stops. Thread-safe.
+ * a temporary directory, which is deleted after the test or the class. To test an outage, call {@link #stop} and
+ * {@link #restart}. Thread-safe.
  *
  * <p>Startup grace and self-preservation are off, so that they do not delay removals, and the SDK asks the server
  * each time that it chooses an instance. So a test sees each change at once. Unless the system property
@@ -60,7 +61,8 @@ public final class RosterExtension
     /** The class or the test with which the server ends. */
     private @Nullable String owner;
 
-    private record Server(AutoCloseable running, int port, Path data) {}
+    /** @param running null while the test has stopped it */
+    private record Server(@Nullable AutoCloseable running, int port, Path data) {}
 
     /**
      * Sets a server setting, and returns this extension. The server validates the setting when it starts.
@@ -114,14 +116,14 @@ public final class RosterExtension
     }
 
     /**
-     * Returns the server's address for Roster and Nacos clients, such as {@code 127.0.0.1:24512}. If the server is not
-     * running, this starts it and blocks until it is ready.
+     * Returns the server's address for Roster and Nacos clients, such as {@code 127.0.0.1:24512}. The first call starts
+     * the server and blocks until it is ready.
      */
     public String address() {
         return "127.0.0.1:" + port();
     }
 
-    /** Returns the server's main port. If the server is not running, this starts it and blocks until it is ready. */
+    /** Returns the server's main port. The first call starts the server and blocks until it is ready. */
     public synchronized int port() {
         if (server == null) {
             server = start();
@@ -129,12 +131,43 @@ public final class RosterExtension
         return server.port();
     }
 
+    /**
+     * Stops the server gracefully, so that its clients see an outage. It keeps its address and its data. Has no effect
+     * if the server is not running. If a test leaves the server stopped, it is restarted before the next test.
+     */
+    public synchronized void stop() {
+        Server present = server;
+        AutoCloseable running = present == null ? null : present.running();
+        if (present == null || running == null) {
+            return;
+        }
+        server = new Server(null, present.port(), present.data());
+        try {
+            running.close();
+        } catch (Exception failure) {
+            throw new IllegalStateException("The server has not stopped cleanly: " + failure, failure);
+        }
+    }
+
+    /**
+     * Stops the server if it is running, starts it on the same ports with the same data, and blocks until it is ready.
+     * Clients reconnect by themselves, which can take some seconds.
+     *
+     * @throws UncheckedIOException if another process has taken a port meanwhile
+     */
+    public synchronized void restart() {
+        stop();
+        server = server == null ? start() : start(server.data(), server.port());
+    }
+
     @Override
     public synchronized void beforeAll(ExtensionContext context) {
         if (owner == null) {
             owner = context.getUniqueId();
         }
-        port();
+        if (server == null || server.running() == null) {
+            restart();
+        }
     }
 
     @Override
@@ -151,9 +184,12 @@ public final class RosterExtension
     public synchronized void afterAll(ExtensionContext context) throws Exception {
         Server ended = server;
         if (ended != null && context.getUniqueId().equals(owner)) {
-            server = null;
-            owner = null;
-            ended.running().close();
+            try {
+                stop();
+            } finally {
+                server = null;
+                owner = null;
+            }
             delete(ended.data());
         }
     }
@@ -175,14 +211,10 @@ public final class RosterExtension
     }
 
     private Server start(Path data) {
-        Map<String, String> all = new HashMap<>(settings);
-        all.putIfAbsent("data-dir", data.toString());
         for (int attempt = 1; ; attempt++) {
             String free = Integer.toString(ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT));
-            String port = settings.getOrDefault("port", free);
-            all.put("port", port);
             try {
-                return new Server(ServerJar.start(all), Integer.parseInt(port), data);
+                return start(data, Integer.parseInt(settings.getOrDefault("port", free)));
             } catch (UncheckedIOException failure) {
                 // Fixed text: the server reports a port in use with these words.
                 if (attempt == ATTEMPTS || !String.valueOf(failure.getMessage()).startsWith("cannot listen on")) {
@@ -190,6 +222,13 @@ public final class RosterExtension
                 }
             }
         }
+    }
+
+    private Server start(Path data, int port) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putIfAbsent("data-dir", data.toString());
+        all.put("port", Integer.toString(port));
+        return new Server(ServerJar.start(all), port, data);
     }
 
     private static void delete(Path directory) throws IOException {

@@ -2,19 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.starter;
 
-import java.util.stream.Stream;
-import io.roster.client.Instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.client.Instance;
 import io.roster.client.RosterClient;
 import io.roster.junit.RosterExtension;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -50,6 +52,33 @@ class RosterExtensionTest {
                     assertThat(choose(consumer, 2).contains(1)).isEqualTo(isEnabled);
                 }
             }
+        }
+    }
+
+    @Test
+    void aStoppedServerReturnsOnItsPortWithItsData() {
+        int port = roster.port();
+        try (RosterClient client = connect()) {
+            client.configs().publish("app.yaml", "a: 1");
+
+            roster.stop();
+            assertThat(roster.port()).isEqualTo(port);
+            assertThatThrownBy(() -> new Socket("127.0.0.1", port).close()).isInstanceOf(ConnectException.class);
+
+            roster.restart();
+            assertThat(client.configs().get("app.yaml").orElseThrow().content()).isEqualTo("a: 1");
+        }
+    }
+
+    @Nested
+    class WithOneServerForAllTests {
+        @RegisterExtension
+        static final RosterExtension common = new RosterExtension();
+
+        @RepeatedTest(2)
+        void aServerThatATestHasStoppedRunsInTheNextTest() throws IOException {
+            new Socket("127.0.0.1", common.port()).close();
+            common.stop();
         }
     }
 
