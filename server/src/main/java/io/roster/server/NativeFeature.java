@@ -95,7 +95,7 @@ public final class NativeFeature {
                 new WithheldWatches(configs.listeningClients, streams));
         return new NativeServices(
                 registryCalls,
-                new RegistryStreams(connectParts, maxMessageBytes),
+                new RegistryStreams(connectParts, parts.limits.listening(), maxMessageBytes),
                 configs.calls,
                 new ConfigWatches(watchParts),
                 streams,

@@ -114,7 +114,8 @@ public final class NativeServices implements Protocol {
                                 RegistryGrpc.getGetServiceMethod(),
                                 RegistryGrpc.getListServicesMethod(),
                                 RegistryGrpc.getListInstancesMethod(),
-                                RegistryGrpc.getWatchMethod()),
+                                RegistryGrpc.getWatchMethod(),
+                                RegistryGrpc.getWatchServicesMethod()),
                 new ProtectedService(
                                 config.service().build(),
                                 Permission.READ_ANY,

@@ -218,6 +218,10 @@ final class NativeWireServer implements AutoCloseable {
         return receives(channel, method, request);
     }
 
+    <Q, R> ReceivedMessages<R> receives(ApiToken token, MethodDescriptor<Q, R> method, Q request) {
+        return receives(BearerToken.of(token, channel), method, request);
+    }
+
     private <Q, R> ReceivedMessages<R> receives(Channel as, MethodDescriptor<Q, R> method, Q request) {
         ReceivedMessages<R> received = new ReceivedMessages<>(ReceivedMessages.EVERYTHING);
         ClientCalls.asyncServerStreamingCall(as.newCall(method, CallOptions.DEFAULT), request, received);

@@ -50,6 +50,7 @@ class AnonymousFieldsTest {
                 RegistryGrpc.getListServicesMethod(),
                 RegistryGrpc.getListInstancesMethod(),
                 RegistryGrpc.getWatchMethod(),
+                RegistryGrpc.getWatchServicesMethod(),
                 AggregatedDiscoveryServiceGrpc.getStreamAggregatedResourcesMethod(),
                 AggregatedDiscoveryServiceGrpc.getDeltaAggregatedResourcesMethod())) {
             if (method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {

@@ -115,6 +115,7 @@ class AuditCoverageTest extends Sites {
                         "roster.v1.Backups/Download",
                         "roster.v1.Config/Watch",
                         "roster.v1.Registry/Watch",
+                        "roster.v1.Registry/WatchServices",
                         "roster.v1.Registry/Connect");
 
         opened(new Program(site, "127.0.0.2", "shop"))

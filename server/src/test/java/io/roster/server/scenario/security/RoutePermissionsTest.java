@@ -197,6 +197,7 @@ class RoutePermissionsTest {
             "roster.v1.Registry/Connect",
             "roster.v1.Registry/ListServices",
             "roster.v1.Registry/Search",
+            "roster.v1.Registry/WatchServices",
             "roster.v1.Secrets/ResealValue");
 
     @Test
@@ -235,7 +236,8 @@ class RoutePermissionsTest {
                         "Registry/ListInstances",
                         "Registry/ListServices",
                         "Registry/RegisterInstance",
-                        "Registry/Watch");
+                        "Registry/Watch",
+                        "Registry/WatchServices");
         unknownCredentialsAreRefused();
     }
 

@@ -2,24 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.nacos.grpc;
 
+import com.google.common.collect.Iterables;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.protocol.nacos.model.NacosJson;
+import io.roster.server.push.NameWatch;
+import io.roster.server.push.NameWatch.Change;
+import io.roster.server.push.NameWatch.Kind;
 import io.roster.server.push.OutboundStream;
 import io.roster.server.transport.grpc.EncodedMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -27,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One client's watch on the names of services or configurations that match a pattern. The client first gets all names that it does not
- * know, in batches, and then each change. For a slow consumer the server queues names, not messages, and drops a change
- * that was undone in the meantime.
+ * know, in batches, and then each change. This class has Nacos's messages and limits for a {@link NameWatch}.
  *
  * <p>The server does not repeat unacknowledged messages: a stream keeps their order, and the client requests the
  * differences every 3 minutes. Confined to the session's loop, except for {@link #onChange}.
@@ -41,16 +39,10 @@ final class FuzzyWatch {
     /** The memory for names that the client does not know yet, by estimate: few watches match as many as they may. */
     private static final long SHARED_NAMES_BYTES = 10_000;
 
-    /** The memory of a place in one of the sets of names, by estimate. */
-    private static final long NAME_BYTES = 50;
-
     /** If more changes than this are queued, it is cheaper to compare all names again. */
     private static final int MAX_CHANGES = 2 * MAX_MATCHES;
 
     private static final int BATCH = 10;
-
-    /** Names checked in one slice: well under a millisecond. */
-    private static final int NAMES_SLICE = 5_000;
 
     private final SessionParts parts;
     private final FuzzyWatchIndex index;
@@ -59,11 +51,7 @@ final class FuzzyWatch {
     private final OutboundStream out;
     private final FuzzyPattern pattern;
     private final String principal;
-    private final Set<ServiceName> arrived = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean isDrainPosted = new AtomicBoolean();
-
-    /** The names that the client knows, or will know when the batches are sent. */
-    private final Set<ServiceName> sent = new HashSet<>();
+    private final NameWatch watch;
 
     /** Counts the memory of these names. */
     private Budget.Reservation memory;
@@ -74,9 +62,7 @@ final class FuzzyWatch {
     /** Encoded when they are sent, because their texts are much larger than references to the names. */
     private final Queue<Supplier<EncodedMessage>> batches = new ArrayDeque<>();
 
-    private final Set<ServiceName> changed = new LinkedHashSet<>();
     private Predicate<ServiceName> readable = name -> false;
-    private boolean isSynchronizing;
 
     /** Completes when this server is current for the names that the client has sent last. */
     private CompletableFuture<Void> current = CompletableFuture.completedFuture(null);
@@ -103,6 +89,7 @@ final class FuzzyWatch {
         this.loop = loop;
         this.out = out;
         this.pattern = pattern;
+        this.watch = new NameWatch(loop, names::exists, MAX_MATCHES, this::onQueued);
         this.memory = newReservation();
     }
 
@@ -135,21 +122,11 @@ final class FuzzyWatch {
 
     /** A name may have begun or ceased to exist. Any thread. */
     void onChange(ServiceName name) {
-        arrived.add(name);
-        if (isDrainPosted.compareAndSet(false, true)) {
-            loop.execute(this::drain);
-        }
+        watch.onChange(name);
     }
 
-    private void drain() {
-        isDrainPosted.set(false);
-        arrived.removeIf(name -> {
-            if (readable.test(name)) {
-                changed.add(name);
-            }
-            return true;
-        });
-        if (changed.size() > MAX_CHANGES && !isSynchronizing) {
+    private void onQueued() {
+        if (watch.queuedCount() > MAX_CHANGES && !watch.isScanning()) {
             synchronizeAgain();
         }
         send();
@@ -157,7 +134,7 @@ final class FuzzyWatch {
 
     private void synchronizeAgain() {
         // The client may not know the names in unsent batches. It is better to send a name twice than not at all.
-        List<ServiceName> known = sent.stream()
+        List<ServiceName> known = watch.known().stream()
                 .filter(name -> batches.isEmpty() || !names.exists(name))
                 .filter(readable)
                 .toList();
@@ -166,7 +143,7 @@ final class FuzzyWatch {
 
     /** Permissions have changed: queued names that the client may no longer see must not be sent. */
     void reauthorize() {
-        if (!batches.isEmpty() && !isSynchronizing) {
+        if (!batches.isEmpty() && !watch.isScanning()) {
             synchronizeAgain();
         }
     }
@@ -182,49 +159,36 @@ final class FuzzyWatch {
     void synchronize(
             Predicate<ServiceName> mayRead, List<ServiceName> known, boolean initially, Consumer<Boolean> done) {
         readable = mayRead;
-        isSynchronizing = true;
         isInitializing |= initially;
-        changed.clear();
         List<ServiceName> matching = new ArrayList<>();
-        loop.forEachInSlices(
+        watch.scan(
+                name -> pattern.matches(name) && mayRead.test(name),
                 names.candidates(pattern),
-                NAMES_SLICE,
                 name -> {
-                    if (matching.size() <= MAX_MATCHES
-                            && pattern.matches(name)
-                            && readable.test(name)
-                            && names.exists(name)) {
+                    if (matching.size() <= MAX_MATCHES && names.exists(name)) {
                         matching.add(name);
                     }
                 },
                 () -> {
                     done.accept(matching.size() <= MAX_MATCHES);
-                    isSynchronizing = false;
                     queueBatches(known, matching, initially);
                     send();
                 });
     }
 
     private void queueBatches(List<ServiceName> known, List<ServiceName> matching, boolean initially) {
-        sent.clear();
-        List<Change> changes = new ArrayList<>();
         CompletableFuture<Void> confirmation = names.whenCurrent();
         current = confirmation;
         boolean isAbsenceRemoval = isCurrent() && !names.mayBeIncomplete();
         if (!isAbsenceRemoval && !names.mayBeIncomplete()) {
             var unused = confirmation.thenRun(() -> loop.execute(this::removeMissing));
         }
-        for (ServiceName name : known) {
-            if (!names.exists(name) && isAbsenceRemoval) {
-                changes.add(new Change(name, false));
-            } else if (sent.size() < MAX_MATCHES) {
-                sent.add(name);
-            }
-        }
-        for (ServiceName name : matching) {
-            // It may have changed since it was found.
-            if (sent.size() < MAX_MATCHES && readable.test(name) && names.exists(name) && sent.add(name)) {
-                changes.add(new Change(name, true));
+        watch.reset(known);
+        List<Change> changes = new ArrayList<>();
+        for (ServiceName name : Iterables.concat(known, matching)) {
+            Change change = watch.take(name, isAbsenceRemoval);
+            if (change != null && isSent(change)) {
+                changes.add(change);
             }
         }
         batches.clear();
@@ -240,6 +204,11 @@ final class FuzzyWatch {
         }
     }
 
+    /** Nacos has no message for a name that the client may no longer see. */
+    private static boolean isSent(Change change) {
+        return change.kind() != Kind.HIDDEN;
+    }
+
     private boolean isCurrent() {
         return current.isDone() && !current.isCompletedExceptionally();
     }
@@ -247,14 +216,14 @@ final class FuzzyWatch {
     /** Sends the removal of names that the client knows and that do not exist, unless this server may be behind. */
     void removeMissing() {
         if (isCurrent()) {
-            sent.stream().filter(name -> !names.exists(name)).forEach(changed::add);
+            watch.queueMissing();
             send();
         }
     }
 
     /** Sends queued batches and changes while the stream can take messages. */
     void send() {
-        while (!isClosed && !isSynchronizing && out.isReady()) {
+        while (!isClosed && !watch.isScanning() && out.isReady()) {
             EncodedMessage next =
                     batches.isEmpty() ? nextChange() : batches.remove().get();
             isInitializing &= !batches.isEmpty();
@@ -268,23 +237,16 @@ final class FuzzyWatch {
 
     /** A watch keeps the names that it matches later, so they are only counted. */
     private void countNames() {
-        long places = sent.size() + changed.size() + (long) batches.size() * BATCH;
-        long next = isClosed ? 0 : Math.max(0, places * NAME_BYTES - SHARED_NAMES_BYTES);
+        long bytes = watch.bytes() + NameWatch.NAME_BYTES * batches.size() * BATCH;
+        long next = isClosed ? 0 : Math.max(0, bytes - SHARED_NAMES_BYTES);
         parts.listening().count(principal, next - extraBytes);
         extraBytes = next;
     }
 
     private @Nullable EncodedMessage nextChange() {
-        while (!changed.isEmpty()) {
-            ServiceName name = changed.iterator().next();
-            changed.remove(name);
-            if (!readable.test(name)) {
-                continue;
-            }
-            boolean exists = names.exists(name);
-            boolean isNew = exists ? sent.size() < MAX_MATCHES && sent.add(name) : sent.remove(name);
-            if (isNew) {
-                return change(new Change(name, exists));
+        for (Change next = watch.nextChange(true); next != null; next = watch.nextChange(true)) {
+            if (isSent(next)) {
+                return change(next);
             }
         }
         return null;
@@ -292,13 +254,11 @@ final class FuzzyWatch {
 
     void close() {
         isClosed = true;
+        watch.close();
         countNames();
         memory.end();
         index.remove(this);
     }
-
-    /** A name that began or ceased to exist. */
-    private record Change(ServiceName name, boolean exists) {}
 
     private EncodedMessage batch(String syncType, List<Change> changes, int total, int current) {
         return request("FuzzyWatchSyncRequest", json -> {
@@ -307,7 +267,7 @@ final class FuzzyWatch {
             json.writeArrayFieldStart("contexts");
             for (Change change : changes) {
                 json.writeStartObject();
-                names.write(json, change.name(), change.exists(), true);
+                names.write(json, change.name(), change.kind() == Kind.ADDED, true);
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -318,7 +278,8 @@ final class FuzzyWatch {
 
     private EncodedMessage change(Change change) {
         return request(
-                "FuzzyWatchChangeNotifyRequest", json -> names.write(json, change.name(), change.exists(), false));
+                "FuzzyWatchChangeNotifyRequest",
+                json -> names.write(json, change.name(), change.kind() == Kind.ADDED, false));
     }
 
     private EncodedMessage request(String type, NacosJson.Fields fields) {

@@ -25,7 +25,7 @@ import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.transport.grpc.StreamLimits;
 
 /**
- * What the streams Connect and Watch use.
+ * What the streams Connect, Watch and WatchServices use.
  *
  * @param limits the limits of the streams of all protocols
  * @param streams the open streams of this protocol
