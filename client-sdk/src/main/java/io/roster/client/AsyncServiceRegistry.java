@@ -5,6 +5,7 @@ package io.roster.client;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * The non-blocking form of {@link ServiceRegistry}, implemented by {@link RosterClient}. Thread-safe. Each future
@@ -200,4 +201,23 @@ public interface AsyncServiceRegistry {
      * @see ServiceRegistry#getServices(String, int, String)
      */
     CompletableFuture<ServicePage> getServicesAsync(String namePrefix, int pageSize, String pageToken);
+
+    /**
+     * Opens a watch on the services of a group without blocking.
+     *
+     * @see ServiceRegistry#watchServices(String, Consumer)
+     */
+    default CompletableFuture<Subscription> watchServicesAsync(String group, Consumer<ServiceNamesEvent> listener) {
+        return CompletableFuture.failedFuture(new RosterException(
+                RosterException.Code.UNIMPLEMENTED, getClass().getName() + " lacks watchServicesAsync"));
+    }
+
+    /**
+     * Opens a watch on the services of the default group without blocking.
+     *
+     * @see ServiceRegistry#watchServices(String, Consumer)
+     */
+    default CompletableFuture<Subscription> watchServicesAsync(Consumer<ServiceNamesEvent> listener) {
+        return watchServicesAsync(ServiceName.DEFAULT_GROUP, listener);
+    }
 }

@@ -14,10 +14,14 @@ import io.roster.client.internal.session.Call;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.ChannelFactory;
 import io.roster.client.internal.session.Connector;
+import io.roster.client.internal.session.Outages;
 import io.roster.client.internal.session.OwnAddress;
 import io.roster.client.internal.session.SubscriptionKey;
 import io.roster.client.internal.subscription.ListenerThreads;
 import io.roster.client.internal.subscription.Subscriptions;
+import io.roster.client.internal.watch.ServiceNamesWatches;
+import io.roster.client.internal.watch.StatusWatches;
+import io.roster.client.internal.watch.Watch;
 import io.roster.proto.v1.ClientKind;
 import io.roster.proto.v1.Hello;
 import java.io.Closeable;
@@ -28,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +73,9 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     private final Connector connector;
     private final GracefulShutdown shutdown;
     private final ServiceReads reads;
+    private final ServiceNamesWatches serviceNames;
+    private final StatusWatches statusWatches;
+    private final ClientMetrics metrics;
 
     RosterClient(
             ClientSettings settings,
@@ -100,11 +108,16 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
                 settings.lifetime() == Lifetime.HEARTBEATS ? new Heartbeats(loop, registrations, namespace) : null;
         SessionRestorer parts =
                 new SessionRestorer(registrations, subscriptions, configSubscriptions, calls, cache, heartbeats);
+        serviceNames = new ServiceNamesWatches(loop, calls, listeners, random);
+        statusWatches = new StatusWatches(loop, calls, listeners);
+        Outages outages = new Outages(loop);
         connector = new Connector(
                 loop,
                 new Connector.Target(settings.servers(), channels, settings.identity(), hello(settings)),
                 random,
-                parts);
+                parts,
+                List.of(calls, outages, serviceNames, statusWatches));
+        metrics = new ClientMetrics(this, outages, calls);
         shutdown = new GracefulShutdown(loop, parts, connector);
         if (settings.startsOffline()) {
             calls.startOffline();
@@ -244,6 +257,17 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     }
 
     @Override
+    public Subscription watchServices(String group, Consumer<ServiceNamesEvent> listener) {
+        return await(openServicesWatch(group, listener));
+    }
+
+    @Override
+    public CompletableFuture<Subscription> watchServicesAsync(String group, Consumer<ServiceNamesEvent> listener) {
+        Watch watch = openServicesWatch(group, listener);
+        return Watches.opened(answers.handOff(watch.opened()), watch.end());
+    }
+
+    @Override
     public List<ServiceName> getSubscribedServices() {
         return subscriptions.services();
     }
@@ -261,6 +285,22 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
     @Override
     public ServerStatus serverStatus() {
         return connector.status();
+    }
+
+    /**
+     * Reports the {@linkplain #serverStatus status} now, and whenever the client connects, loses its connection or
+     * moves to another server. Failed attempts to connect and {@link #close} are not reported. This needs no server.
+     *
+     * @param listener runs like a {@link ServiceListener}. A slow one may miss a short outage, which
+     *     {@link ClientMetrics#disconnects} still counts, but it always gets the newest status.
+     */
+    public Subscription watchStatus(Consumer<ServerStatus> listener) {
+        return await(statusWatches.watch(Objects.requireNonNull(listener, "listener")));
+    }
+
+    /** Returns the counters and gauges of this client. It is always the same object. */
+    public ClientMetrics metrics() {
+        return metrics;
     }
 
     /**
@@ -311,6 +351,16 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
         if (ownExecutor != null) {
             ownExecutor.shutdown();
         }
+    }
+
+    private Watch openServicesWatch(String group, Consumer<ServiceNamesEvent> listener) {
+        String named = group.isEmpty() ? ServiceName.DEFAULT_GROUP : group;
+        return serviceNames.watch(settings.namespace(), named, Objects.requireNonNull(listener, "listener"));
+    }
+
+    private Subscription await(Watch watch) {
+        answers.await(watch.opened());
+        return Watches.endedBy(() -> answers.await(watch.end().get()));
     }
 
     private Call<Void> deregister(ServiceName service, Instance instance) {

@@ -5,6 +5,7 @@ package io.roster.client;
 import io.roster.client.internal.session.OwnAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Registers instances and discovers services. {@link RosterClient} is the implementation. Thread-safe. A method that
@@ -276,6 +277,31 @@ public interface ServiceRegistry {
      * @param pageToken "" for the first page, then {@link ServicePage#nextPageToken} of the previous page
      */
     ServicePage getServices(String namePrefix, int pageSize, String pageToken);
+
+    /**
+     * Reports the services of a group in the client's namespace as they appear and disappear, until the returned
+     * subscription is closed. They are those of {@link #getServices(String)}: a service exists while it has an
+     * instance, an override or settings. The listener sees only services that the client may read, also when its
+     * permissions change.
+     *
+     * <p>This method returns when the server has sent the services that exist. The first event has them, even if there
+     * are none, and may arrive later. During an outage, the listener gets no event; afterwards it gets the differences.
+     * No service is removed while the server may lack some, as during its startup grace or without a quorum. The local
+     * cache does not keep the names.
+     *
+     * @param listener runs like a {@link ServiceListener}: one call at a time, and with merged changes if it is slow
+     * @throws RosterException PERMISSION_DENIED if the client may read no service of its namespace; UNIMPLEMENTED if
+     *     the server is older than 0.10, or if an application's own implementation lacks this method
+     * @see RosterClientBuilder#subscribeOffline
+     */
+    default Subscription watchServices(String group, Consumer<ServiceNamesEvent> listener) {
+        throw new RosterException(RosterException.Code.UNIMPLEMENTED, getClass().getName() + " lacks watchServices");
+    }
+
+    /** Reports the services of the default group; see {@link #watchServices(String, Consumer)}. */
+    default Subscription watchServices(Consumer<ServiceNamesEvent> listener) {
+        return watchServices(ServiceName.DEFAULT_GROUP, listener);
+    }
 
     /** The services that the application has subscribed to, sorted. Sends no request. */
     List<ServiceName> getSubscribedServices();

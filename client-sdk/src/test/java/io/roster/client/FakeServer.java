@@ -3,6 +3,7 @@
 package io.roster.client;
 
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.roster.client.internal.session.InstanceKey;
 import io.roster.client.internal.session.ProtoMapper;
@@ -18,6 +19,8 @@ import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.ServiceSummary;
 import io.roster.proto.v1.Snapshot;
 import io.roster.proto.v1.Subscribe;
+import io.roster.proto.v1.WatchServicesRequest;
+import io.roster.proto.v1.WatchServicesResponse;
 import io.roster.proto.v1.Welcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +132,10 @@ final class FakeServer extends RegistryGrpc.RegistryImplBase {
     }
 
     final List<Stream> streams = new CopyOnWriteArrayList<>();
+
+    /** The WatchServices calls, to which the test responds. */
+    final List<ServerCallStreamObserver<WatchServicesResponse>> serviceWatches = new CopyOnWriteArrayList<>();
+
     Welcome welcome = Welcome.newBuilder()
             .setClientId("c1")
             .setServerId("s1")
@@ -242,6 +249,13 @@ final class FakeServer extends RegistryGrpc.RegistryImplBase {
         out.onNext(page.setNextPageToken(to < names.size() ? String.valueOf(to) : "")
                 .build());
         out.onCompleted();
+    }
+
+    @Override
+    public void watchServices(WatchServicesRequest request, StreamObserver<WatchServicesResponse> out) {
+        ServerCallStreamObserver<WatchServicesResponse> call = (ServerCallStreamObserver<WatchServicesResponse>) out;
+        call.setOnCancelHandler(() -> {});
+        serviceWatches.add(call);
     }
 
     private Listed listed(String service) {

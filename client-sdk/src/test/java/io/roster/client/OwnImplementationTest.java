@@ -3,6 +3,7 @@
 package io.roster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -24,6 +25,11 @@ final class OwnImplementationTest {
             (proxy, method, arguments) -> method.isDefault()
                     ? InvocationHandler.invokeDefault(proxy, method, arguments)
                     : List.of(EAST, WEST));
+
+    @Test
+    void watchServicesFailsClearly() {
+        assertThatThrownBy(() -> own.watchServices(event -> {})).hasMessageContaining("UNIMPLEMENTED");
+    }
 
     @Test
     void theViewIsAppliedToItsList() {

@@ -4,7 +4,6 @@ package io.roster.spring;
 
 import io.roster.client.InstanceList;
 import io.roster.client.RosterClient;
-import io.roster.client.ServerStatus;
 import io.roster.client.ServiceName;
 import io.roster.spring.internal.imports.ConfigImports;
 import io.roster.spring.internal.imports.ImportedConfig;
@@ -14,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +25,7 @@ record ClientState(RosterClient client, @Nullable ConfigImports configImports) {
 
     /** Whether the application's client and that of each import have a connection. */
     boolean isConnected() {
-        return client.serverStatus().state() == ServerStatus.State.CONNECTED
-                && imports().stream().allMatch(ImportedConfig.Status::isConnected);
+        return client.metrics().isConnected() && imports().stream().allMatch(ImportedConfig.Status::isConnected);
     }
 
     List<ImportedConfig.Status> imports() {
@@ -47,16 +45,10 @@ record ClientState(RosterClient client, @Nullable ConfigImports configImports) {
         return lists;
     }
 
-    Stream<InstanceList> lists() {
-        return subscriptions().values().stream().flatMap(Optional::stream);
-    }
-
     /** The age of the oldest import or list that is from the local cache; zero if none is. */
     Duration cacheAge() {
-        return Stream.concat(
-                        imports().stream().map(ImportedConfig.Status::cacheAge), lists().map(InstanceList::cacheAge))
-                .flatMap(Optional::stream)
-                .max(Comparator.naturalOrder())
-                .orElse(Duration.ZERO);
+        return imports().stream()
+                .flatMap(each -> each.cacheAge().stream())
+                .reduce(client.metrics().listCacheAge(), BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 }

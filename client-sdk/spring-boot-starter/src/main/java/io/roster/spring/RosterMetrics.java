@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.roster.client.InstanceList;
+import io.roster.client.ClientMetrics;
 import io.roster.spring.internal.imports.ImportedConfig;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -25,16 +25,21 @@ record RosterMetrics(ClientState state) implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
+        ClientMetrics client = state.client().metrics();
         Gauge.builder("roster.client.connected", () -> state.isConnected() ? 1 : 0)
                 .description("1 while all connections to Roster are open, else 0")
+                .register(registry);
+        FunctionCounter.builder("roster.client.disconnects", client, ClientMetrics::disconnects)
+                .description("Connections to Roster that the application's client has lost")
+                .register(registry);
+        FunctionCounter.builder("roster.client.timeouts", client, ClientMetrics::timeouts)
+                .description("Operations of the application's client that have timed out")
                 .register(registry);
         TimeGauge.builder("roster.client.cache.age", () -> state.cacheAge().toMillis(), TimeUnit.MILLISECONDS)
                 .description(
                         "Age of the oldest imported configuration or instance list that is served from the local cache")
                 .register(registry);
-        Gauge.builder(
-                        "roster.client.lists.stale",
-                        () -> state.lists().filter(InstanceList::isStale).count())
+        Gauge.builder("roster.client.lists.stale", client::staleLists)
                 .description("Subscribed instance lists that may be out of date")
                 .register(registry);
         FunctionCounter.builder("roster.client.config.rejections", state, ClientState::rejections)

@@ -8,6 +8,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The calls that have no answer yet, in the order of submission. Any thread may {@link #submit} and {@link #withdraw}; all else
  * is loop only.
  */
-public final class Calls {
+public final class Calls implements ConnectionObserver {
     /** Limits the memory of calls while the server does not answer. */
     public static final int MAX_PENDING = 10_000;
 
@@ -41,6 +43,11 @@ public final class Calls {
     private volatile boolean isOffline;
 
     private EventLoop.@Nullable Timer offlineTimer;
+
+    /** The error for a call while gRPC cannot run; else null. */
+    private @Nullable Function<Call<?>, RosterException> unusable;
+
+    private final LongAdder timedOut = new LongAdder();
 
     /**
      * @param timeouts measures the timeout
@@ -95,6 +102,7 @@ public final class Calls {
     public void resend(Session ready) {
         session = ready;
         isDenied = false;
+        unusable = null;
         isOffline = false;
         cancelOfflineTimer();
         List.copyOf(pending).forEach(call -> call.send(ready, timeoutMs));
@@ -127,6 +135,20 @@ public final class Calls {
         isDenied = true;
     }
 
+    /** Calls fail at once, because a timeout would point to the network. */
+    @Override
+    public void onIncompatibleGrpc(LinkageError cause, String explanation) {
+        Function<Call<?>, RosterException> error = call -> new RosterException(
+                RosterException.Code.FAILED_PRECONDITION, call.operation() + ": " + explanation, null, cause);
+        unusable = error;
+        List.copyOf(pending).forEach(call -> call.fail(error.apply(call)));
+    }
+
+    /** How many calls have failed with a timeout. Any thread. */
+    public long timeouts() {
+        return timedOut.sum();
+    }
+
     private void cancelOfflineTimer() {
         if (offlineTimer != null) {
             offlineTimer.cancel();
@@ -153,6 +175,8 @@ public final class Calls {
             }
             if (session != null && !call.answer().isDone()) {
                 call.send(session, timeoutMs);
+            } else if (unusable != null && !call.answer().isDone()) {
+                call.fail(unusable.apply(call));
             } else if (isOffline && !call.answer().isDone()) {
                 call.answerFromCache(() -> continueOffline(call));
             }
@@ -182,6 +206,7 @@ public final class Calls {
 
     private void failUnanswered(Call<?> call) {
         if (!call.answer().isDone()) {
+            timedOut.increment();
             call.fail(new RosterException(
                     RosterException.Code.TIMEOUT,
                     call.operation() + ": no response within " + timeoutMs + " ms; " + connectionState.get()

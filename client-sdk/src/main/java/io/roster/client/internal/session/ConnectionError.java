@@ -41,9 +41,7 @@ final class ConnectionError {
             return "the server has sent a message of " + tooLarge.group(1) + " bytes, but the client accepts at most "
                     + ChannelFactory.MAX_INBOUND_BYTES;
         }
-        List<Throwable> causes = Stream.iterate(status.getCause(), Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .toList();
+        List<Throwable> causes = causes(status.getCause());
         if (causes.stream().anyMatch(cause -> firstLine(cause.getMessage()).startsWith(NOT_TLS))) {
             return "TLS error: the server does not use TLS on this port; turn it on there,"
                     + " or connect without https:// and TLS settings";
@@ -57,6 +55,13 @@ final class ConnectionError {
         }
         return status.getCode() + " " + description
                 + (causes.isEmpty() ? "" : ": " + firstLine(causes.get(0).getMessage()));
+    }
+
+    /** A failure, its cause, and so on. */
+    static List<Throwable> causes(@Nullable Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .toList();
     }
 
     /** What to append to the error of a connection in plain text. A server with TLS closes it without a word. */

@@ -71,6 +71,7 @@ public final class Connector implements Session.Owner {
     private final ReconnectDelays delays;
     private final Urgency urgency;
     private final SessionListener listener;
+    private final List<ConnectionObserver> observers;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private @Nullable Session current;
@@ -92,6 +93,7 @@ public final class Connector implements Session.Owner {
     private long givenAttempts;
 
     private boolean isClosing;
+    private boolean hasIncompatibleGrpc;
 
     /** Whether the last attempt to open a session has failed. */
     private boolean hasFailed;
@@ -106,11 +108,17 @@ public final class Connector implements Session.Owner {
     private @Nullable String lastError;
     private volatile ServerStatus status = new ServerStatus(ServerStatus.State.CONNECTING, null, null, null, null);
 
-    public Connector(EventLoop loop, Target target, RandomGenerator random, SessionListener listener) {
+    public Connector(
+            EventLoop loop,
+            Target target,
+            RandomGenerator random,
+            SessionListener listener,
+            List<ConnectionObserver> observers) {
         this.loop = loop;
         this.target = target;
         this.random = random;
         this.listener = listener;
+        this.observers = observers;
         nextGiven = random.nextInt(target.servers().size());
         urgency = new Urgency(loop, target.servers().size());
         learned = new LearnedServers(loop, target, random, urgency, this::openLearned);
@@ -126,6 +134,7 @@ public final class Connector implements Session.Owner {
     public void connect() {
         assert loop.inLoop();
         retry = null;
+        updateStatus();
         openGiven();
     }
 
@@ -211,10 +220,16 @@ public final class Connector implements Session.Owner {
             candidate = new Session(loop, address, channels.open(address), target.identity(), this);
             candidate.open(nextHello(), hasFailed);
             limitCandidate();
-        } catch (RuntimeException e) {
-            log.warn("cannot connect to {}", address, e);
+        } catch (RuntimeException | LinkageError e) {
             candidate = null;
-            lastError = "cannot connect to " + address + ": " + e.getMessage();
+            lastError = "cannot connect to " + address + ": " + e;
+            LinkageError incompatibility = GrpcJars.incompatibility(e);
+            if (incompatibility == null) {
+                log.warn("cannot connect to {}", address, e);
+            } else {
+                onIncompatibleGrpc(incompatibility);
+            }
+            updateStatus();
             retryLater(() -> delays.afterEnd(0));
         }
     }
@@ -257,6 +272,7 @@ public final class Connector implements Session.Owner {
         current = session;
         candidate = null;
         hasFailed = false;
+        hasIncompatibleGrpc = false;
         endQuorumSearch();
         Welcome welcome = session.welcome();
         sessionId = welcome.getSession();
@@ -277,6 +293,7 @@ public final class Connector implements Session.Owner {
             old.retire();
         }
         listener.onReady(session);
+        observers.forEach(observer -> observer.onSession(session));
         if (old != null) {
             replace(old, session);
         }
@@ -349,6 +366,17 @@ public final class Connector implements Session.Owner {
         listener.onDenied();
     }
 
+    /** Only the first error is reported: later attempts may fail with its consequences. */
+    @Override
+    public void onIncompatibleGrpc(LinkageError cause) {
+        if (!hasIncompatibleGrpc) {
+            hasIncompatibleGrpc = true;
+            String explanation = GrpcJars.explain(cause);
+            log.error("{}", explanation, cause);
+            observers.forEach(observer -> observer.onIncompatibleGrpc(cause, explanation));
+        }
+    }
+
     /** The former session must not keep the instances registered. */
     @Override
     public void onDeregister(Deregister instances) {
@@ -373,6 +401,7 @@ public final class Connector implements Session.Owner {
             endQuorumSearch();
             givenAttempts = 0;
             listener.onLost();
+            observers.forEach(observer -> observer.onSession(null));
         } else if (session == candidate) {
             logFailedAttempt(error);
             hasFailed = true;
@@ -451,6 +480,7 @@ public final class Connector implements Session.Owner {
                 session == null ? null : session.welcome().getServerId(),
                 session == null ? null : session.welcome().getClientId(),
                 lastError);
+        observers.forEach(observer -> observer.onStatus(status));
     }
 
     private static List<Session> open(@Nullable Session... sessions) {

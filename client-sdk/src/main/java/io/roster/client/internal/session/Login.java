@@ -30,7 +30,7 @@ final class Login {
     private final EventLoop loop;
     private final Channel channel;
     private final ClientIdentity identity;
-    private final Runnable onDenied;
+    private final Consumer<Throwable> onError;
     private final TokenCredentials credentials;
     private EventLoop.@Nullable Timer renewal;
     private boolean isClosed;
@@ -47,8 +47,9 @@ final class Login {
     /** Counts the tokens. */
     private int number;
 
-    Login(EventLoop loop, Channel channel, ClientIdentity identity, Runnable onDenied) {
-        this.onDenied = onDenied;
+    /** @param onError is told of each failed login, on the loop */
+    Login(EventLoop loop, Channel channel, ClientIdentity identity, Consumer<Throwable> onError) {
+        this.onError = onError;
         this.loop = loop;
         this.channel = channel;
         this.identity = identity;
@@ -135,9 +136,7 @@ final class Login {
 
                     @Override
                     public void onError(Throwable failure) {
-                        if (ProtoMapper.isDenial(failure)) {
-                            unlessClosed(onDenied);
-                        }
+                        unlessClosed(() -> onError.accept(failure));
                         boolean isRefused = Status.fromThrowable(failure).getCode() != Status.Code.UNAVAILABLE;
                         unlessClosed(() -> onFailure.accept("login of " + password
                                 + (isRefused ? " was rejected: " : " failed: ") + ConnectionError.text(failure)));

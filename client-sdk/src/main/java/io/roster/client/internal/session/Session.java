@@ -73,6 +73,9 @@ public final class Session {
         /** A server has rejected the credentials, or has ended a session for a missing permission. */
         void onDenied();
 
+        /** The login or the stream has failed with a missing class, method or field. */
+        void onIncompatibleGrpc(LinkageError cause);
+
         /** The session is about to deregister ephemeral instances. */
         void onDeregister(Deregister instances);
 
@@ -126,9 +129,9 @@ public final class Session {
         this.address = address;
         this.channel = channel;
         this.owner = owner;
-        login = new Login(loop, channel, identity, owner::onDenied);
+        login = new Login(loop, channel, identity, this::reportCause);
         server = RegistryGrpc.newStub(channel).withCallCredentials(login.credentials());
-        stream = new SessionStream(loop, this::onMessage, this::end, this::onCompleted, owner::onDenied);
+        stream = new SessionStream(loop, this::onMessage, this::onFailure, this::onCompleted);
     }
 
     /**
@@ -408,6 +411,21 @@ public final class Session {
                 && (unanswered.isEmpty() || unanswered.keySet().iterator().next() > awaitedId)) {
             whenAnswered = null;
             task.run();
+        }
+    }
+
+    private void onFailure(Throwable failure) {
+        reportCause(failure);
+        end(ConnectionError.text(failure), Rejection.retryAfterMsOf(failure));
+    }
+
+    private void reportCause(Throwable failure) {
+        if (ProtoMapper.isDenial(failure)) {
+            owner.onDenied();
+        }
+        LinkageError incompatibility = GrpcJars.incompatibility(failure);
+        if (incompatibility != null) {
+            owner.onIncompatibleGrpc(incompatibility);
         }
     }
 

@@ -19,31 +19,18 @@ final class SessionStream implements ClientResponseObserver<ClientMessage, Serve
     /** Received messages that wait for the loop: enough to keep it busy, and a limit for its queue. */
     private static final int WINDOW = 64;
 
-    /** Is called once when the stream has ended with an error. */
-    @FunctionalInterface
-    interface OnEnd {
-        /**
-         * The stream has ended.
-         *
-         * @param retryAfterMs the delay that the server asks for before the next attempt, or 0
-         */
-        void ended(String cause, long retryAfterMs);
-    }
-
     private final EventLoop loop;
     private final Consumer<ServerMessage> onMessage;
-    private final OnEnd onEnd;
+    private final Consumer<Throwable> onFailure;
     private final Runnable onCompleted;
-    private final Runnable onDenied;
     private @Nullable ClientCallStreamObserver<ClientMessage> requests;
 
     SessionStream(
-            EventLoop loop, Consumer<ServerMessage> onMessage, OnEnd onEnd, Runnable onCompleted, Runnable onDenied) {
+            EventLoop loop, Consumer<ServerMessage> onMessage, Consumer<Throwable> onFailure, Runnable onCompleted) {
         this.loop = loop;
         this.onMessage = onMessage;
-        this.onEnd = onEnd;
+        this.onFailure = onFailure;
         this.onCompleted = onCompleted;
-        this.onDenied = onDenied;
     }
 
     void open(RegistryGrpc.RegistryStub server) {
@@ -82,11 +69,7 @@ final class SessionStream implements ClientResponseObserver<ClientMessage, Serve
 
     @Override
     public void onError(Throwable failure) {
-        if (ProtoMapper.isDenial(failure)) {
-            loop.execute(onDenied);
-        }
-        long retryAfterMs = Rejection.retryAfterMsOf(failure);
-        loop.execute(() -> onEnd.ended(ConnectionError.text(failure), retryAfterMs));
+        loop.execute(() -> onFailure.accept(failure));
     }
 
     @Override

@@ -202,6 +202,10 @@ class CloudContractsTest {
             assertThat(context.getBean(DiscoveryClient.class).getInstances("observed"))
                     .hasSize(1);
             assertThat(meters.get("roster.client.connected").gauge().value()).isEqualTo(1);
+            assertThat(meters.get("roster.client.disconnects").functionCounter().count())
+                    .isZero();
+            assertThat(meters.get("roster.client.timeouts").functionCounter().count())
+                    .isZero();
             assertThat(meters.get("roster.client.cache.age").timeGauge().value())
                     .isZero();
             assertThat(meters.get("roster.client.config.rejections")

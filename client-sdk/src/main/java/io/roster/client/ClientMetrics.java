@@ -1,0 +1,57 @@
+// SPDX-FileCopyrightText: The Roster authors
+// SPDX-License-Identifier: Apache-2.0
+package io.roster.client;
+
+import io.roster.client.internal.session.Calls;
+import io.roster.client.internal.session.Outages;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/**
+ * The counters and gauges of a client, for any metrics library. Each method returns the present value from memory.
+ * Counters start at 0 and only grow. Thread-safe.
+ */
+public final class ClientMetrics {
+    private final RosterClient client;
+    private final Outages outages;
+    private final Calls calls;
+
+    ClientMetrics(RosterClient client, Outages outages, Calls calls) {
+        this.client = client;
+        this.outages = outages;
+        this.calls = calls;
+    }
+
+    /** Whether the client has a connection now. */
+    public boolean isConnected() {
+        return client.serverStatus().state() == ServerStatus.State.CONNECTED;
+    }
+
+    /** Counts the lost connections. A move to another server without a gap is not counted. */
+    public long disconnects() {
+        return outages.disconnects();
+    }
+
+    /** Counts the operations that have failed with {@link RosterException.Code#TIMEOUT}. */
+    public long timeouts() {
+        return calls.timeouts();
+    }
+
+    /** How many subscribed instance lists are {@linkplain InstanceList#isStale stale} now. */
+    public long staleLists() {
+        return lists().filter(InstanceList::isStale).count();
+    }
+
+    /** The {@linkplain InstanceList#cacheAge age} of the oldest subscribed list from the local cache, or zero. */
+    public Duration listCacheAge() {
+        return lists().flatMap(list -> list.cacheAge().stream())
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+    }
+
+    private Stream<InstanceList> lists() {
+        return client.getSubscribedServices().stream()
+                .flatMap(service -> client.subscribedInstances(service).stream());
+    }
+}
