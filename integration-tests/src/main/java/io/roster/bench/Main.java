@@ -4,6 +4,7 @@ package io.roster.bench;
 
 import com.google.common.collect.Sets;
 import io.roster.bench.library.LibraryComparison;
+import io.roster.bench.library.ManyServices;
 import io.roster.bench.load.BenchException;
 import io.roster.bench.peer.EurekaPeer;
 import io.roster.bench.peer.Peer;
@@ -175,7 +176,12 @@ public final class Main implements Callable<Integer> {
             return eureka() ? 0 : 1;
         }
         if (LibraryComparison.NAME.equals(workload)) {
-            compareLibraries();
+            LibraryComparison comparison = new LibraryComparison(plan, sdkJar);
+            measureLibrary(server -> printed(comparison.run(server)));
+            return 0;
+        }
+        if (ManyServices.NAME.equals(workload)) {
+            measureLibrary(server -> new ManyServices(plan).run(server, System.out::println));
             return 0;
         }
         if (Tenfold.NAME.equals(workload)) {
@@ -230,14 +236,18 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    private void compareLibraries() throws IOException {
-        LibraryComparison comparison = new LibraryComparison(plan, sdkJar);
+    /** Measures a client library against the main port of a server. */
+    private interface LibraryRun {
+        void run(String server) throws IOException;
+    }
+
+    private void measureLibrary(LibraryRun run) throws IOException {
         try (ClientLoops loop = new ClientLoops(1)) {
             servers.addOptions(List.of("--startup-grace=0"));
             InetSocketAddress main =
                     servers.server(new HttpProtocol(Security.NONE), loop).address();
             servers.awaitListening();
-            printed(comparison.run(main.getHostString() + ':' + main.getPort()));
+            run.run(main.getHostString() + ':' + main.getPort());
         } finally {
             servers.stop();
         }
@@ -335,7 +345,7 @@ public final class Main implements Callable<Integer> {
         Workload wanted = Workloads.named(workload)
                 .orElseThrow(() -> new BenchException("workload: " + workload + " (expected: "
                         + Workloads.all().stream().map(Workload::name).toList()
-                        + ", growth, tenfold, all, streams, peers, eureka, sdk or jmh)"));
+                        + ", growth, tenfold, all, streams, peers, eureka, sdk, sdk-services or jmh)"));
         if (!wanted.runsOver(wire)) {
             List<String> suitable = WIRES.stream()
                     .filter(name -> wanted.runsOver(wire(name, Security.NONE)))
