@@ -47,7 +47,7 @@ class SdkServiceNamesTest {
             awaitNames(events, "lost");
 
             first.close();
-            try (TestServer second = TestServer.startOn(port, "--startup-grace=0");
+            try (TestServer second = TestServer.startOn(port, "--startup-grace=0", "--warm-start=false");
                     RosterClient provider = second.client().build()) {
                 provider.registerInstance(ServiceName.of("shop", "new"), INSTANCE);
                 awaitNames(events, "new");
