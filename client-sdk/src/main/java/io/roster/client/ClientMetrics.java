@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import io.roster.client.internal.config.ConfigSubscriptions;
 import io.roster.client.internal.session.Calls;
 import io.roster.client.internal.session.Outages;
+import io.roster.client.internal.subscription.Subscriptions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.stream.Stream;
@@ -14,13 +16,17 @@ import java.util.stream.Stream;
  */
 public final class ClientMetrics {
     private final RosterClient client;
+    private final Subscriptions subscriptions;
     private final Outages outages;
     private final Calls calls;
+    private final ConfigSubscriptions configs;
 
-    ClientMetrics(RosterClient client, Outages outages, Calls calls) {
+    ClientMetrics(RosterClient client, Subscriptions subscriptions, Outages outages, Calls calls, ConfigSubscriptions configs) {
         this.client = client;
+        this.subscriptions = subscriptions;
         this.outages = outages;
         this.calls = calls;
+        this.configs = configs;
     }
 
     /** Whether the client has a connection now. */
@@ -38,6 +44,11 @@ public final class ClientMetrics {
         return calls.timeouts();
     }
 
+    /** Counts the versions of configurations that were rejected, once for each listener that has rejected them. */
+    public long configRejections() {
+        return configs.rejections();
+    }
+
     /** How many subscribed instance lists are {@linkplain InstanceList#isStale stale} now. */
     public long staleLists() {
         return lists().filter(InstanceList::isStale).count();
@@ -51,7 +62,6 @@ public final class ClientMetrics {
     }
 
     private Stream<InstanceList> lists() {
-        return client.getSubscribedServices().stream()
-                .flatMap(service -> client.subscribedInstances(service).stream());
+        return subscriptions.lists();
     }
 }

@@ -117,7 +117,7 @@ public final class RosterClient implements ServiceRegistry, AsyncServiceRegistry
                 random,
                 parts,
                 List.of(calls, outages, serviceNames, statusWatches));
-        metrics = new ClientMetrics(this, outages, calls);
+        metrics = new ClientMetrics(this, subscriptions, outages, calls, configSubscriptions);
         shutdown = new GracefulShutdown(loop, parts, connector);
         if (settings.startsOffline()) {
             calls.startOffline();

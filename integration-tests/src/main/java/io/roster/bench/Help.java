@@ -50,7 +50,8 @@ final class Help {
                                    had the profile peers.
               sdk                  The start, choices and pushes of the SDK and of Nacos's Java
                                    client. Build with -DskipTests, which fetches that client.
-              sdk-services         The SDK's watchServices with 100 and 10,000 services.
+              sdk-names            The SDK's listings, watches and bindings with 100 and 10,000
+                                   services and configurations.
               jmh                  The registry core without the network.
 
             A server gets the launcher's JVM options only if its jar is named

@@ -4,7 +4,7 @@ package io.roster.bench;
 
 import com.google.common.collect.Sets;
 import io.roster.bench.library.LibraryComparison;
-import io.roster.bench.library.ManyServices;
+import io.roster.bench.library.NameTimes;
 import io.roster.bench.load.BenchException;
 import io.roster.bench.peer.EurekaPeer;
 import io.roster.bench.peer.Peer;
@@ -180,8 +180,8 @@ public final class Main implements Callable<Integer> {
             measureLibrary(server -> printed(comparison.run(server)));
             return 0;
         }
-        if (ManyServices.NAME.equals(workload)) {
-            measureLibrary(server -> new ManyServices(plan).run(server, System.out::println));
+        if (NameTimes.NAME.equals(workload)) {
+            measureLibrary(server -> new NameTimes(plan).run(server).forEach(System.out::println));
             return 0;
         }
         if (Tenfold.NAME.equals(workload)) {
@@ -345,7 +345,7 @@ public final class Main implements Callable<Integer> {
         Workload wanted = Workloads.named(workload)
                 .orElseThrow(() -> new BenchException("workload: " + workload + " (expected: "
                         + Workloads.all().stream().map(Workload::name).toList()
-                        + ", growth, tenfold, all, streams, peers, eureka, sdk, sdk-services or jmh)"));
+                        + ", growth, tenfold, all, streams, peers, eureka, sdk, sdk-names or jmh)"));
         if (!wanted.runsOver(wire)) {
             List<String> suitable = WIRES.stream()
                     .filter(name -> wanted.runsOver(wire(name, Security.NONE)))

@@ -5,7 +5,6 @@ package io.roster.client.internal.config;
 import io.roster.client.Config;
 import io.roster.client.ConfigListener;
 import io.roster.client.ConfigName;
-import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.subscription.Mailbox;
 import io.roster.proto.v1.Configuration;
 import java.util.Optional;
@@ -20,10 +19,11 @@ final class ConfigMailbox extends Mailbox<Configuration> {
     /**
      * @param onOutcome runs on the loop when the listener has applied or rejected a content
      */
-    ConfigMailbox(ConfigName name, ConfigListener listener, Executor executor, EventLoop loop, Runnable onOutcome) {
-        super(name, listener, executor, loop);
+    ConfigMailbox(
+            ConfigName name, ConfigListener listener, Executor executor, WatchSettings settings, Runnable onOutcome) {
+        super(name, listener, executor, settings.loop());
         this.listener = listener;
-        this.receiver = new ConfigReceiver(listener, () -> loop.execute(onOutcome));
+        this.receiver = new ConfigReceiver(listener, settings.rejections(), () -> settings.loop().execute(onOutcome));
     }
 
     ConfigListener listener() {

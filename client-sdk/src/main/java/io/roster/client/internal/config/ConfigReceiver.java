@@ -11,6 +11,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +23,18 @@ final class ConfigReceiver {
     private static final String WITHHELD = "the reason is withheld, because it may quote a secret";
 
     private final ConfigListener listener;
+    private final LongAdder rejections;
     private final Runnable onOutcome;
 
     /** Written by {@link #deliver}. */
     private volatile @Nullable Delivery last;
 
     /**
+     * @param rejections counts each rejected content once, however often the listener reports it
      * @param onOutcome runs on any thread when the listener has applied or rejected a content
      */
-    ConfigReceiver(ConfigListener listener, Runnable onOutcome) {
+    ConfigReceiver(ConfigListener listener, LongAdder rejections, Runnable onOutcome) {
+        this.rejections = rejections;
         this.listener = listener;
         this.onOutcome = onOutcome;
     }
@@ -83,6 +88,7 @@ final class ConfigReceiver {
     private final class Delivery implements AcknowledgingConfigListener.Acknowledgement {
         private final Optional<String> content;
         private final boolean lacksSecretsGrant;
+        private final AtomicBoolean wasRejected = new AtomicBoolean();
         private volatile @Nullable Outcome outcome;
         private volatile boolean isCanary;
         private volatile boolean holdsSecrets;
@@ -129,6 +135,9 @@ final class ConfigReceiver {
             // Many listeners fail on a removal without keeping the content.
             if (content.isEmpty() && !(listener instanceof ConfigBinding<?>)) {
                 return;
+            }
+            if (wasRejected.compareAndSet(false, true)) {
+                rejections.increment();
             }
             String shown = holdsSecrets ? WITHHELD : reason;
             report(Outcome.rejected(shown));

@@ -11,6 +11,7 @@ import io.roster.client.internal.loop.Backoff;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.Call;
 import io.roster.client.internal.session.Calls;
+import io.roster.client.internal.session.LocalCall;
 import io.roster.client.internal.session.Rejection;
 import io.roster.client.internal.session.Session;
 import io.roster.proto.v1.Configuration;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +63,7 @@ public final class ConfigSubscriptions {
         this.calls = calls;
         this.cache = cache;
         this.listeners = listeners;
-        this.settings = new WatchSettings(loop, labels, ciphertext, new Backoff(FIRST_RETRY_MS, LAST_RETRY_MS, random));
+        this.settings = new WatchSettings(loop, labels, ciphertext, new Backoff(FIRST_RETRY_MS, LAST_RETRY_MS, random), new LongAdder());
     }
 
     /** Subscribes a listener; the call has its answer when the first content is known. */
@@ -162,7 +164,7 @@ public final class ConfigSubscriptions {
             }
             ConfigSubscription subscription =
                     present == null ? new ConfigSubscription(name, settings, cache) : present;
-            isAdded = subscription.add(new ConfigMailbox(name, listener, listeners, loop, subscription::onOutcome));
+            isAdded = subscription.add(new ConfigMailbox(name, listener, listeners, settings, subscription::onOutcome));
             subscription.whenKnown(this::onKnown);
             if (present == null) {
                 all.put(name, subscription);
@@ -297,6 +299,11 @@ public final class ConfigSubscriptions {
                 all.remove(name);
             }
         }
+    }
+
+    /** How many contents the listeners have rejected. Any thread. */
+    public long rejections() {
+        return settings.rejections().sum();
     }
 
     /** Continues all subscriptions on a new session. */

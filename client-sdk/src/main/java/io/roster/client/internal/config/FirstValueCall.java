@@ -3,6 +3,7 @@
 package io.roster.client.internal.config;
 
 import io.roster.client.internal.loop.EventLoop;
+import io.roster.client.internal.session.LocalCall;
 
 /** Waits until the parser of a binding has accepted or rejected the first version, which has arrived already. */
 final class FirstValueCall extends LocalCall {

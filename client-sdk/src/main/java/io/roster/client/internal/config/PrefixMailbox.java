@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +30,7 @@ final class PrefixMailbox extends Mailbox<Boolean> {
 
     private final ConfigPrefixListener listener;
     private final EventLoop loop;
+    private final LongAdder rejections;
     private final Consumer<ConfigName> onOutcome;
     private final Runnable onIdle;
 
@@ -49,12 +51,13 @@ final class PrefixMailbox extends Mailbox<Boolean> {
             String subject,
             ConfigPrefixListener listener,
             Executor executor,
-            EventLoop loop,
+            WatchSettings settings,
             Consumer<ConfigName> onOutcome,
             Runnable onIdle) {
-        super(subject, listener, executor, loop);
+        super(subject, listener, executor, settings.loop());
         this.listener = listener;
-        this.loop = loop;
+        this.loop = settings.loop();
+        this.rejections = settings.rejections();
         this.onOutcome = onOutcome;
         this.onIdle = onIdle;
     }
@@ -130,6 +133,6 @@ final class PrefixMailbox extends Mailbox<Boolean> {
 
     private ConfigReceiver newReceiver(ConfigName name) {
         return new ConfigReceiver(
-                config -> listener.onChange(name, config), () -> loop.execute(() -> onOutcome.accept(name)));
+                config -> listener.onChange(name, config), rejections, () -> loop.execute(() -> onOutcome.accept(name)));
     }
 }

@@ -70,7 +70,7 @@ final class PrefixWatch implements WatchStream.Owner {
         this.ciphertext = settings.ciphertext();
         this.stream = new WatchStream(settings, this);
         this.mailbox =
-                new PrefixMailbox(prefix + "*", listener, executor, settings.loop(), this::report, this::checkReady);
+                new PrefixMailbox(prefix + "*", listener, executor, settings, this::report, this::checkReady);
     }
 
     String operation() {

@@ -94,7 +94,12 @@ public final class Subscriptions {
         return subscription == null ? null : subscription.list();
     }
 
-    /** The same for an implicit subscription, which this call keeps from expiring. */
+    /** All such lists, of every view. */
+    public Stream<InstanceList> lists() {
+        return subscriptions.values().stream().flatMap(each -> Stream.ofNullable(each.list()));
+    }
+
+    /** The list of an implicit subscription, which this call keeps from expiring. */
     public @Nullable InstanceList implicitList(SubscriptionKey key) {
         return implicit.list(key);
     }

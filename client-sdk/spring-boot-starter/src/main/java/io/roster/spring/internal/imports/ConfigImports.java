@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -38,7 +37,6 @@ public final class ConfigImports implements AutoCloseable {
     private final Map<ConfigName, ImportedConfig> imports = new LinkedHashMap<>();
     private final Set<String> skipped = new ConcurrentSkipListSet<>();
     private final Startup startup = new Startup();
-    private final LongAdder rejections = new LongAdder();
     private volatile Runnable onDelivery = () -> {};
 
     /** Null until the application is ready. */
@@ -51,7 +49,7 @@ public final class ConfigImports implements AutoCloseable {
     /** Returns an import; a new one subscribes in the background. */
     synchronized ImportedConfig open(ConfigName name, ClientFactory factory) {
         return imports.computeIfAbsent(name, absent -> {
-            ImportedConfig added = new ImportedConfig(name, rejections, () -> onDelivery.run());
+            ImportedConfig added = new ImportedConfig(name, () -> onDelivery.run());
             subscribe(added, factory);
             return added;
         });
@@ -106,8 +104,10 @@ public final class ConfigImports implements AutoCloseable {
     }
 
     /** How many versions the application has reported as rejected. */
-    public long rejections() {
-        return rejections.sum();
+    public synchronized long rejections() {
+        return clients.values().stream()
+                .mapToLong(client -> client.metrics().configRejections())
+                .sum();
     }
 
     public synchronized void remove(ImportedConfig config) {

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,7 +63,6 @@ public final class ImportedConfig {
             List<String> sealedProperties) {}
 
     private final ConfigName name;
-    private final LongAdder rejections;
     private final Runnable onDelivery;
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private @Nullable Subscription subscription;
@@ -72,9 +70,6 @@ public final class ImportedConfig {
     private @Nullable Delivery inUse;
     private @Nullable String rejection;
     private @Nullable Delivery rejected;
-
-    /** A rejection is sent again with each retry, but counted once. */
-    private @Nullable Delivery counted;
 
     /** The last content that was applied and is no canary. */
     private @Nullable Delivery stable;
@@ -87,9 +82,8 @@ public final class ImportedConfig {
     private boolean isRead;
     private boolean isReadAgain;
 
-    ImportedConfig(ConfigName name, LongAdder rejections, Runnable onDelivery) {
+    ImportedConfig(ConfigName name, Runnable onDelivery) {
         this.name = name;
-        this.rejections = rejections;
         this.onDelivery = onDelivery;
     }
 
@@ -261,21 +255,13 @@ public final class ImportedConfig {
         if (sealedProperties.isEmpty()) {
             inUse.acknowledgement().accepted(unused);
         } else {
-            sendRejection(inUse, "the application runs with " + Ciphertext.describe(sealedProperties));
+            inUse.acknowledgement().rejected("the application runs with " + Ciphertext.describe(sealedProperties));
         }
     }
 
     public synchronized void reject(Delivery delivery, String reason) {
         rejection = "revision " + delivery.config().map(Config::revision).orElse(0L) + " was rejected: " + reason;
         rejected = delivery;
-        sendRejection(delivery, reason);
-    }
-
-    private synchronized void sendRejection(Delivery delivery, String reason) {
-        if (!delivery.equals(counted)) {
-            counted = delivery;
-            rejections.increment();
-        }
         delivery.acknowledgement().rejected(reason);
     }
 
