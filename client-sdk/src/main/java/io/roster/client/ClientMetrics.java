@@ -21,7 +21,12 @@ public final class ClientMetrics {
     private final Calls calls;
     private final ConfigSubscriptions configs;
 
-    ClientMetrics(RosterClient client, Subscriptions subscriptions, Outages outages, Calls calls, ConfigSubscriptions configs) {
+    ClientMetrics(
+            RosterClient client,
+            Subscriptions subscriptions,
+            Outages outages,
+            Calls calls,
+            ConfigSubscriptions configs) {
         this.client = client;
         this.subscriptions = subscriptions;
         this.outages = outages;

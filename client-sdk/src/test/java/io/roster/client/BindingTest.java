@@ -49,7 +49,9 @@ final class BindingTest {
         RosterException failure = network.failure(bound);
 
         assertThat(failure.code()).isEqualTo(Code.FAILED_PRECONDITION);
-        assertThat(failure).hasMessageContainingAll("limit", "revision 1").hasCauseInstanceOf(NumberFormatException.class);
+        assertThat(failure)
+                .hasMessageContainingAll("limit", "revision 1")
+                .hasCauseInstanceOf(NumberFormatException.class);
         runUntilTheWatchEnds();
         assertThat(server.reports.getLast().getError()).contains("ten");
         assertThat(server.reports.getLast().getLeaving()).isTrue();

@@ -59,8 +59,8 @@ final class MetadataViewsTest {
                                 View.preferMetadata(V2),
                                 View.metadata(Map.of("versio", "nv2")),
                                 View.metadata(Map.of("version", "v1")))
-                        .map(view ->
-                                CacheKey.instances(ServiceName.of("orders"), view).variant()))
+                        .map(view -> CacheKey.instances(ServiceName.of("orders"), view)
+                                .variant()))
                 .doesNotHaveDuplicates()
                 .startsWith("DEFAULT_GROUP []false");
     }

@@ -96,7 +96,8 @@ final class PrefixWatchTest {
 
         server.send(ConfigEvent.newBuilder()
                 .setResync(true)
-                .setFailure(ConfigFailure.newBuilder().setKey(version("b", 2, "").getKey())));
+                .setFailure(
+                        ConfigFailure.newBuilder().setKey(version("b", 2, "").getKey())));
         server.push(version("a", 1, "1"));
 
         assertThat(calls).isEmpty();

@@ -73,8 +73,13 @@ class BenchIT {
         JsonNode result = runOne("sdk");
 
         for (String series : List.of("server", "baseline")) {
-            for (String figure :
-                    List.of("TIME", "CHOICE_UNSUBSCRIBED", "CHOICE_1000_CONCURRENT", "CHOICE_BY_METADATA", "PUSH_CPU", "JOIN_CPU")) {
+            for (String figure : List.of(
+                    "TIME",
+                    "CHOICE_UNSUBSCRIBED",
+                    "CHOICE_1000_CONCURRENT",
+                    "CHOICE_BY_METADATA",
+                    "PUSH_CPU",
+                    "JOIN_CPU")) {
                 assertThat(rounds(result.path(series), figure)).hasSize(ROUNDS).allMatch(value -> value > 0);
             }
         }

@@ -55,7 +55,8 @@ record Target(ServiceName service, View view, String preferredCluster) {
         Map<String, String> required = entries(parameters, METADATA);
         Map<String, String> preferred = entries(parameters, PREFER_METADATA);
         if (!required.isEmpty() && !preferred.isEmpty()) {
-            throw new IllegalArgumentException(uri + " (expected: either " + METADATA + "KEY or " + PREFER_METADATA + "KEY)");
+            throw new IllegalArgumentException(
+                    uri + " (expected: either " + METADATA + "KEY or " + PREFER_METADATA + "KEY)");
         }
         return preferred.isEmpty() ? view.withMetadata(required) : view.withPreferredMetadata(preferred);
     }
@@ -79,10 +80,12 @@ record Target(ServiceName service, View view, String preferredCluster) {
             int equals = parameter.indexOf('=');
             String name = equals < 0 ? parameter : parameter.substring(0, equals);
             if (equals < 0 || !isKnown(name)) {
-                throw new IllegalArgumentException(
-                        uri + ": " + parameter + " (expected: NAME=VALUE with one of " + PARAMETERS + ", " + METADATA + "KEY or " + PREFER_METADATA + "KEY)");
+                throw new IllegalArgumentException(uri + ": " + parameter + " (expected: NAME=VALUE with one of "
+                        + PARAMETERS + ", " + METADATA + "KEY or " + PREFER_METADATA + "KEY)");
             }
-            parameters.put(URLDecoder.decode(name, StandardCharsets.UTF_8), URLDecoder.decode(parameter.substring(equals + 1), StandardCharsets.UTF_8));
+            parameters.put(
+                    URLDecoder.decode(name, StandardCharsets.UTF_8),
+                    URLDecoder.decode(parameter.substring(equals + 1), StandardCharsets.UTF_8));
         }
         return parameters;
     }

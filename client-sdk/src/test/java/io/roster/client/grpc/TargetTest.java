@@ -38,7 +38,8 @@ class TargetTest {
 
     @Test
     void metadataIsRequiredOrPreferred() {
-        assertThat(of("roster:///orders?metadata.version=v2&metadata.a%20b.c=d%26").view())
+        assertThat(of("roster:///orders?metadata.version=v2&metadata.a%20b.c=d%26")
+                        .view())
                 .isEqualTo(View.healthy().withMetadata(Map.of("version", "v2", "a b.c", "d&")));
         assertThat(of("roster:///orders?cluster=a&prefer-metadata.version=v2").view())
                 .isEqualTo(new View(List.of("a"), true).withPreferredMetadata(Map.of("version", "v2")));

@@ -62,7 +62,8 @@ public final class Application {
             case "subscribe" -> subscribe(words[1]);
             case "await" -> awaitList(words[1]);
             case "choose-version" -> nanosPerChoice(ofVersion(words[1], words[2]), 1, Long.parseLong(words[3]));
-            case "choose" -> nanosPerChoice(() -> library.choose(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]));
+            case "choose" ->
+                nanosPerChoice(() -> library.choose(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]));
             case "cpu" -> cpuNanosOfOtherThreads();
             default -> throw new IllegalArgumentException(words[0]);
         };

@@ -42,8 +42,11 @@ final class ManyConfigs {
             Configs configs = client.configs();
             configs.get(name(size, 0));
             times.put("list of configurations", millisOfEach(REPEATS, () -> configs.list(prefix(size))));
-            times.put("bind one, and close it", millisOfEach(REPEATS, () -> configs.bind(name(size, 0), String::length)
-                    .close()));
+            times.put(
+                    "bind one, and close it",
+                    millisOfEach(
+                            REPEATS,
+                            () -> configs.bind(name(size, 0), String::length).close()));
 
             Semaphore calls = new Semaphore(0);
             times.put(

@@ -41,9 +41,11 @@ public final class NameTimes {
     public List<String> run(String server) {
         ManyServices.measure(server, this);
         ManyConfigs.measure(server, this);
-        List<String> lines = new ArrayList<>(List.of("| operation | 100 names, ms | 10,000 names, ms |", "|---|---|---|"));
+        List<String> lines =
+                new ArrayList<>(List.of("| operation | 100 names, ms | 10,000 names, ms |", "|---|---|---|"));
         times.forEach((what, bySize) -> lines.add(bySize.values().stream()
-                .map(all -> String.format(Locale.ROOT, "%.2f", Quantiles.median().compute(all)))
+                .map(all ->
+                        String.format(Locale.ROOT, "%.2f", Quantiles.median().compute(all)))
                 .collect(Collectors.joining(" | ", "| " + what + " | ", " |"))));
         return lines;
     }

@@ -28,7 +28,8 @@ record RosterLibrary(RosterClient client) implements Library {
     public Choice subscribe(String service, Map<String, String> metadata, Runnable onList) {
         View view = View.metadata(metadata);
         client.subscribe(ServiceName.of(service), view, event -> onList.run());
-        return () -> client.selectOneHealthyInstance(service, view).orElseThrow().port();
+        return () ->
+                client.selectOneHealthyInstance(service, view).orElseThrow().port();
     }
 
     @Override

@@ -196,7 +196,8 @@ public final class NativeProtocol implements WireProtocol {
         View.Builder view =
                 View.newBuilder().putMetadata(Listed.VERSION, version).setPreferMetadata(true);
         return request()
-                .setSubscribe(Subscribe.newBuilder().setService(service(service)).setView(view))
+                .setSubscribe(
+                        Subscribe.newBuilder().setService(service(service)).setView(view))
                 .build()
                 .toByteArray();
     }

@@ -80,7 +80,8 @@ enum Pressure {
     }),
 
     NACOS_LISTENERS(
-            "names that clients listen to", team -> i -> new NacosSession(team).listen(names(i + "x".repeat(200), 500))),
+            "names that clients listen to",
+            team -> i -> new NacosSession(team).listen(names(i + "x".repeat(200), 500))),
     FUZZY_WATCHES("names that clients listen to", team -> i -> {
         NacosSession session = new NacosSession(team);
         for (String pattern : names("*", 20)) {
@@ -242,7 +243,11 @@ enum Pressure {
         List<Socket> sockets = new ArrayList<>();
         return i -> {
             try {
-                sockets.add(team.begin("POST /roster.v1.Config/Publish", "Content-Type: application/json\r\n", bytes, " ".repeat(bytes - 1)));
+                sockets.add(team.begin(
+                        "POST /roster.v1.Config/Publish",
+                        "Content-Type: application/json\r\n",
+                        bytes,
+                        " ".repeat(bytes - 1)));
             } catch (SocketException closedEarly) {
                 // The error of a later request names the limit.
             }

@@ -102,8 +102,8 @@ final class Team implements AutoCloseable {
         socket.setSoTimeout((int) Timeouts.EVENT.toMillis());
         socket.connect(new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), server.http().port()));
-        String head = route + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + token.secret()
-                + "\r\n" + headers + "Content-Length: " + length + "\r\n\r\n";
+        String head = route + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer " + token.secret() + "\r\n"
+                + headers + "Content-Length: " + length + "\r\n\r\n";
         socket.getOutputStream().write((head + sent).getBytes(UTF_8));
         return socket;
     }
@@ -173,7 +173,10 @@ final class Team implements AutoCloseable {
 
         void subscribe(String service, String cluster) throws Exception {
             ClientMessage.Builder message = ClientMessage.newBuilder();
-            message.getSubscribeBuilder().setService(service(service)).getViewBuilder().addClusters(cluster);
+            message.getSubscribeBuilder()
+                    .setService(service(service))
+                    .getViewBuilder()
+                    .addClusters(cluster);
             request(List.of(message));
         }
 

@@ -189,8 +189,8 @@ class SdkConfigsTest {
             proxy.delay(0);
             proxy.cut();
 
-            eventually(() ->
-                    assertThat(seen).isEqualTo(Map.of("back.kept", "1", "back.changed", "2", "back.added", "3")));
+            eventually(
+                    () -> assertThat(seen).isEqualTo(Map.of("back.kept", "1", "back.changed", "2", "back.added", "3")));
         }
     }
 
@@ -198,7 +198,8 @@ class SdkConfigsTest {
     void onlyWhatTheAccountMayReadIsListedAndWatched() throws IOException {
         List.of("team.a", "team.b.1", "team.c").forEach(name -> configs.publish(name, "1"));
         Map<String, String> seen = new ConcurrentHashMap<>();
-        try (RosterClient limited = builder(server.port()).token(reader.secret()).build()) {
+        try (RosterClient limited =
+                builder(server.port()).token(reader.secret()).build()) {
             assertThat(limited.configs().list("team."))
                     .extracting(ConfigName::dataId)
                     .containsExactly("team.a", "team.b.1");

@@ -104,9 +104,11 @@ class SdkServiceNamesTest {
 
     private static void awaitNames(List<ServiceNamesEvent> events, String... names) {
         await().atMost(Timeouts.PROCESS)
-                .untilAsserted(() -> assertThat(events).last().satisfies(event -> assertThat(event.services())
-                        .extracting(ServiceName::name)
-                        .containsExactly(names)));
+                .untilAsserted(() -> assertThat(events)
+                        .last()
+                        .satisfies(event -> assertThat(event.services())
+                                .extracting(ServiceName::name)
+                                .containsExactly(names)));
     }
 
     private static String get(int port, String path) throws IOException, InterruptedException {

@@ -92,7 +92,8 @@ final class SettingsPage {
                         "different views (clusters, metadata, only healthy ones) of one service",
                         constant("push.SubscriptionLimits", "MAX_VIEWS") + " in one stream, "
                                 + constant("push.ServiceFeed", "MAX_VIEWS") + " on one event loop, "
- + constant("push.ServiceFeed", "MAX_VIEWS_OF_ONE") + " of these for one account or host"),
+                                + constant("push.ServiceFeed", "MAX_VIEWS_OF_ONE")
+                                + " of these for one account or host"),
                 row(
                         "patterns that Nacos 3.x clients watch",
                         constant("protocol.nacos.grpc.FuzzyWatchIndex", "MAX_PATTERNS") + ", "

@@ -23,7 +23,8 @@ final class ConfigMailbox extends Mailbox<Configuration> {
             ConfigName name, ConfigListener listener, Executor executor, WatchSettings settings, Runnable onOutcome) {
         super(name, listener, executor, settings.loop());
         this.listener = listener;
-        this.receiver = new ConfigReceiver(listener, settings.rejections(), () -> settings.loop().execute(onOutcome));
+        this.receiver = new ConfigReceiver(
+                listener, settings.rejections(), () -> settings.loop().execute(onOutcome));
     }
 
     ConfigListener listener() {

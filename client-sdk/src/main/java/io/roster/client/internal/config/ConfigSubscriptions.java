@@ -63,7 +63,8 @@ public final class ConfigSubscriptions {
         this.calls = calls;
         this.cache = cache;
         this.listeners = listeners;
-        this.settings = new WatchSettings(loop, labels, ciphertext, new Backoff(FIRST_RETRY_MS, LAST_RETRY_MS, random), new LongAdder());
+        this.settings = new WatchSettings(
+                loop, labels, ciphertext, new Backoff(FIRST_RETRY_MS, LAST_RETRY_MS, random), new LongAdder());
     }
 
     /** Subscribes a listener; the call has its answer when the first content is known. */
@@ -162,8 +163,7 @@ public final class ConfigSubscriptions {
                 fail(tooMany(operation()));
                 return;
             }
-            ConfigSubscription subscription =
-                    present == null ? new ConfigSubscription(name, settings, cache) : present;
+            ConfigSubscription subscription = present == null ? new ConfigSubscription(name, settings, cache) : present;
             isAdded = subscription.add(new ConfigMailbox(name, listener, listeners, settings, subscription::onOutcome));
             subscription.whenKnown(this::onKnown);
             if (present == null) {

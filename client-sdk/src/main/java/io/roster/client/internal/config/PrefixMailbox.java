@@ -133,6 +133,8 @@ final class PrefixMailbox extends Mailbox<Boolean> {
 
     private ConfigReceiver newReceiver(ConfigName name) {
         return new ConfigReceiver(
-                config -> listener.onChange(name, config), rejections, () -> loop.execute(() -> onOutcome.accept(name)));
+                config -> listener.onChange(name, config),
+                rejections,
+                () -> loop.execute(() -> onOutcome.accept(name)));
     }
 }

@@ -69,8 +69,7 @@ final class PrefixWatch implements WatchStream.Owner {
         this.prefix = prefix;
         this.ciphertext = settings.ciphertext();
         this.stream = new WatchStream(settings, this);
-        this.mailbox =
-                new PrefixMailbox(prefix + "*", listener, executor, settings, this::report, this::checkReady);
+        this.mailbox = new PrefixMailbox(prefix + "*", listener, executor, settings, this::report, this::checkReady);
     }
 
     String operation() {

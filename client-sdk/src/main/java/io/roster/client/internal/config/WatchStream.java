@@ -80,7 +80,8 @@ final class WatchStream {
                         attempt = 0;
                         owner.onEvent(session, event);
                         if (event.getFailure().getLoginOutdated() && renewal != null && retry == null) {
-                            ConfigName name = ConfigMessages.name(event.getFailure().getKey());
+                            ConfigName name =
+                                    ConfigMessages.name(event.getFailure().getKey());
                             reopenWithNewLogin(session, renewal, name, opened, 0);
                         }
                     }

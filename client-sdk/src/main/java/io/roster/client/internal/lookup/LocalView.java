@@ -18,7 +18,8 @@ public final class LocalView {
                 .filter(each -> view.clusters().isEmpty() || view.clusters().contains(each.cluster()))
                 .toList();
         List<Instance> matching = inClusters.stream()
-                .filter(each -> each.metadata().entrySet().containsAll(view.metadata().entrySet()))
+                .filter(each ->
+                        each.metadata().entrySet().containsAll(view.metadata().entrySet()))
                 .toList();
         boolean takesCalls = matching.stream().anyMatch(each -> each.healthy() && each.weight() > 0);
         return view.prefersMetadata() && !takesCalls ? inClusters : matching;

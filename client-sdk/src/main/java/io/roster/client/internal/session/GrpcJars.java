@@ -51,7 +51,8 @@ final class GrpcJars {
                     String module = jar.getValue(MODULE);
                     String version = jar.getValue(Attributes.Name.IMPLEMENTATION_VERSION);
                     if (module != null && version != null && module.startsWith(ManagedChannel.class.getPackageName())) {
-                        modules.computeIfAbsent(version, first -> new TreeSet<>()).add(module);
+                        modules.computeIfAbsent(version, first -> new TreeSet<>())
+                                .add(module);
                     }
                 }
             }

@@ -146,9 +146,12 @@ class MetadataViewTest {
 
     private static List<Instance> expected(Collection<Instance> all, View view) {
         List<Instance> list = new ArrayList<>(all);
-        list.removeIf(each -> !view.clusters().isEmpty() && !each.key().cluster().equals("east"));
+        list.removeIf(
+                each -> !view.clusters().isEmpty() && !each.key().cluster().equals("east"));
         List<Instance> matching = new ArrayList<>(list);
-        view.metadata().forEach((key, value) -> matching.removeIf(each -> !value.equals(each.metadata().get(key))));
+        view.metadata()
+                .forEach((key, value) ->
+                        matching.removeIf(each -> !value.equals(each.metadata().get(key))));
         if (!view.prefersMetadata() || matching.stream().anyMatch(each -> each.isHealthy() && each.weight() > 0)) {
             list.retainAll(matching);
         }

@@ -32,7 +32,9 @@ class SubscriptionMemoryTest {
         SubscriberClient reader = node.reader("reader");
         long before = heap.used();
 
-        reader.subscribes("orders", View.of(IntStream.range(0, 64).mapToObj(String::valueOf).toList(), false));
+        reader.subscribes(
+                "orders",
+                View.of(IntStream.range(0, 64).mapToObj(String::valueOf).toList(), false));
         node.settle();
 
         // An entry of a tree has 40 bytes, a string 24, and its array 24.
@@ -44,7 +46,9 @@ class SubscriptionMemoryTest {
         heap.count("other", 100_000);
 
         assertThatThrownBy(() -> node.registry().budgets().check("shop", 1, 1, 1_000))
-                .isInstanceOfSatisfying(RegistryException.class, full -> assertThat(full.retryAfterMs()).isPositive())
+                .isInstanceOfSatisfying(
+                        RegistryException.class,
+                        full -> assertThat(full.retryAfterMs()).isPositive())
                 .hasMessageContaining("bytes of memory of shop");
     }
 

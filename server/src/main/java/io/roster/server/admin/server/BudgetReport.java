@@ -90,7 +90,10 @@ public final class BudgetReport {
         Use unnamed = new Use("anonymous or shared", budget.used(""), budget.maxOf(""));
         return budget.byCaller().entrySet().stream()
                 .max(Map.Entry.comparingByValue())
-                .map(each -> new Use(each.getKey(), each.getValue(), Math.min(capOfOne.applyAsLong(each.getKey()), budget.maxOf(each.getKey()))))
+                .map(each -> new Use(
+                        each.getKey(),
+                        each.getValue(),
+                        Math.min(capOfOne.applyAsLong(each.getKey()), budget.maxOf(each.getKey()))))
                 .filter(named -> named.ratio() >= unnamed.ratio())
                 .orElse(unnamed);
     }

@@ -53,7 +53,10 @@ final class ExplainCommand extends ServerCommand {
                         .setService(instance.service())
                         .setInstance(key)
                         .setCaller(InstanceArgument.host(caller))
-                        .setView(View.newBuilder().setHealthyOnly(isHealthyOnly).putAllMetadata(metadata).setPreferMetadata(isPreferred))
+                        .setView(View.newBuilder()
+                                .setHealthyOnly(isHealthyOnly)
+                                .putAllMetadata(metadata)
+                                .setPreferMetadata(isPreferred))
                         .build());
         if (isJson()) {
             out.println(json(answer, true));

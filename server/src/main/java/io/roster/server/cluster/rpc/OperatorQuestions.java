@@ -124,7 +124,8 @@ public final class OperatorQuestions implements OtherServers {
         return new SubscriptionView(
                 home.describe(sent.getClientId(), info),
                 service,
-                View.of(sent.getClustersList(), sent.getHealthyOnly()).withMetadata(sent.getMetadataMap(), sent.getPreferMetadata()),
+                View.of(sent.getClustersList(), sent.getHealthyOnly())
+                        .withMetadata(sent.getMetadataMap(), sent.getPreferMetadata()),
                 sent.getSentRevision(),
                 sent.getPending());
     }
@@ -143,8 +144,8 @@ public final class OperatorQuestions implements OtherServers {
                                 .setSdk(each.client().info().sdk())
                                 .addAllClusters(each.view().clusters())
                                 .setHealthyOnly(each.view().healthyOnly())
-.putAllMetadata(each.view().metadata())
-.setPreferMetadata(each.view().prefersMetadata())
+                                .putAllMetadata(each.view().metadata())
+                                .setPreferMetadata(each.view().prefersMetadata())
                                 .setSentRevision(each.sentRevision())
                                 .setPending(each.isPending()))
                         .build());

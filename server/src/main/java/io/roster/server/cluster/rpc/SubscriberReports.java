@@ -262,8 +262,8 @@ public final class SubscriberReports implements OtherSubscribers {
                         .setApp(each.app())
                         .addAllClusters(each.view().clusters())
                         .setHealthyOnly(each.view().healthyOnly())
-.putAllMetadata(each.view().metadata())
-.setPreferMetadata(each.view().prefersMetadata())
+                        .putAllMetadata(each.view().metadata())
+                        .setPreferMetadata(each.view().prefersMetadata())
                         .setSentRevision(each.sentRevision())
                         .setBehindMs(each.behindMs())));
         return message.build();
@@ -280,7 +280,8 @@ public final class SubscriberReports implements OtherSubscribers {
                                 each.getClientId(),
                                 each.getAddress(),
                                 each.getApp(),
-                                View.of(each.getClustersList(), each.getHealthyOnly()).withMetadata(each.getMetadataMap(), each.getPreferMetadata()),
+                                View.of(each.getClustersList(), each.getHealthyOnly())
+                                        .withMetadata(each.getMetadataMap(), each.getPreferMetadata()),
                                 each.getSentRevision(),
                                 each.getBehindMs()))
                         .toList(),

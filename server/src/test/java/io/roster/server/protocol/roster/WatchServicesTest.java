@@ -41,7 +41,8 @@ class WatchServicesTest {
         provider.registers("orders", ADDRESS);
         var watch = watch(wire, DEFAULT_GROUP);
         var ofOtherGroup = watch(wire, DEFAULT_GROUP.toBuilder().setGroup("g").build());
-        var ofOtherNamespace = watch(wire, DEFAULT_GROUP.toBuilder().setNamespace("n").build());
+        var ofOtherNamespace =
+                watch(wire, DEFAULT_GROUP.toBuilder().setNamespace("n").build());
 
         provider.registers("payments", ADDRESS);
         node.settle();

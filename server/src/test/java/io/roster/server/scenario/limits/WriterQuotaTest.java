@@ -158,7 +158,9 @@ class WriterQuotaTest extends Sites {
         do {
             response = send(site, SHOP, request(kind, ++sent));
         } while (response.startsWith(OK) && sent < 200);
-        assertThat(response).containsPattern("^HTTP/1.1 (429|503)").containsPattern("principal-share|of (shop|namespace public): limit of");
+        assertThat(response)
+                .containsPattern("^HTTP/1.1 (429|503)")
+                .containsPattern("principal-share|of (shop|namespace public): limit of");
         return sent - 1;
     }
 

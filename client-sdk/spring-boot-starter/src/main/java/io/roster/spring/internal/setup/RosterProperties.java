@@ -174,7 +174,8 @@ public record RosterProperties(
         ConfigurationPropertyName name = ConfigurationPropertyName.adapt(service, '.');
         return Optional.ofNullable(services.get(service))
                 .or(() -> services.entrySet().stream()
-                        .filter(each -> ConfigurationPropertyName.adapt(each.getKey(), '.').equals(name))
+                        .filter(each -> ConfigurationPropertyName.adapt(each.getKey(), '.')
+                                .equals(name))
                         .map(Map.Entry::getValue)
                         .findFirst())
                 .map(Routing::view)

@@ -18,6 +18,8 @@ import java.util.List;
 public record SelectedInstances(
         List<Instance> instances, int healthy, int total, boolean isProtected, long digest, boolean isFallback) {
 
+    public static final SelectedInstances NONE = new SelectedInstances(List.of(), 0, 0, false, 0);
+
     SelectedInstances(List<Instance> instances, int healthy, int total, boolean isProtected, long digest) {
         this(instances, healthy, total, isProtected, digest, false);
     }

@@ -275,7 +275,9 @@ public final class ServiceSnapshot {
 
     /** The list as a view shows it. */
     public SelectedInstances select(View view) {
-        return view.isAll() ? all : derived(view).get(view, () -> SelectedInstances.of(instances, view, protectionThreshold));
+        return view.isAll()
+                ? all
+                : derived(view).get(view, () -> SelectedInstances.of(instances, view, protectionThreshold));
     }
 
     /** The same with the protection threshold as a client library expects it. */

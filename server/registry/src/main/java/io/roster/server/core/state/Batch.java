@@ -374,7 +374,7 @@ final class Batch implements ServiceObserver {
 
     /** The instances that count in the statistics: none for an inherited list, which counts in its own namespace. */
     private static SelectedInstances own(ServiceSnapshot list) {
-        return list.origin() == null ? list.all() : new SelectedInstances(List.of(), 0, 0, false, 0);
+        return list.origin() == null ? list.all() : SelectedInstances.NONE;
     }
 
     /** The failure of one receiver must not keep the others from being called. */

@@ -173,7 +173,9 @@ final class WatchServicesStream extends StreamCall<WatchServicesRequest> impleme
         if (bytes > 0 || isResponseDue) {
             boolean hasMore = watch.queuedCount() > 0;
             isResponseDue = hasMore;
-            out().send(response.setMore(hasMore).setComplete(!hasMore && !isIncomplete).build());
+            out().send(response.setMore(hasMore)
+                    .setComplete(!hasMore && !isIncomplete)
+                    .build());
         }
     }
 
