@@ -182,9 +182,10 @@ public final class NameWatch {
 
     /** Queues the names that have arrived. During a scan it queues all, because {@link #reset} may follow. */
     public void drain() {
-        for (ServiceName name : arrived) {
+        for (Iterator<ServiceName> all = arrived.iterator(); all.hasNext(); ) {
+            ServiceName name = all.next();
             // Removed first, so that a change after the check below arrives again.
-            arrived.remove(name);
+            all.remove();
             if (known.contains(name) != isListed(name) || (isScanning() && visible.test(name))) {
                 queued.add(name);
             } else {
