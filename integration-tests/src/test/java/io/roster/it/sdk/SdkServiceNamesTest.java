@@ -16,6 +16,7 @@ import io.roster.it.fixture.Timeouts;
 import io.roster.it.fixture.manual.Document;
 import io.roster.it.fixture.server.TestServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -65,7 +66,7 @@ class SdkServiceNamesTest {
 
     @Test
     void theGatewayForwardsToServicesWhileTheyExist() throws Exception {
-        HttpServer backend = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer backend = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         backend.createContext("/", call -> {
             try (call) {
                 call.sendResponseHeaders(200, 0);

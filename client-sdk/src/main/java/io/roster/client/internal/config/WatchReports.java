@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ final class WatchReports {
 
     void report(ConfigName name, long revision, Outcome outcome) {
         AcknowledgeConfigRequest next = request(name, revision, outcome);
-        if (!isLeaving && !next.equals(last)) {
+        if (!isLeaving && !Objects.equals(next, last)) {
             enqueue(next);
         }
     }

@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -40,7 +41,7 @@ final class ConfigSelection {
     }
 
     /** The names and beginnings of names, without those that another one includes. */
-    Collection<ConfigKey> keys() {
+    Set<ConfigKey> keys() {
         return Collections.unmodifiableSet(selectors.keySet());
     }
 
