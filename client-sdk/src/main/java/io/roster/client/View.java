@@ -76,6 +76,14 @@ public record View(List<String> clusters, boolean healthyOnly, Map<String, Strin
         return new View(clusters, healthyOnly, entries, true);
     }
 
+    /** Each choice looks its view up, and most views have no metadata to iterate over. */
+    @Override
+    public int hashCode() {
+        return 31 * clusters.hashCode()
+                + Boolean.hashCode(healthyOnly)
+                + (metadata.isEmpty() ? 0 : metadata.hashCode());
+    }
+
     @Override
     public String toString() {
         String entries = (prefersMetadata ? ", preferredMetadata=" : ", metadata=") + new TreeMap<>(metadata);

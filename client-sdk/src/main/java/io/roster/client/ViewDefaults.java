@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
-import io.roster.client.internal.lookup.LocalView;
 import io.roster.client.internal.lookup.Weights;
+import io.roster.client.internal.subscription.LocalView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;

@@ -5,7 +5,7 @@ package io.roster.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.client.internal.cache.CacheKey;
-import io.roster.client.internal.lookup.LocalView;
+import io.roster.client.internal.subscription.LocalView;
 import io.roster.proto.v1.ClientMessage.BodyCase;
 import java.util.List;
 import java.util.Map;

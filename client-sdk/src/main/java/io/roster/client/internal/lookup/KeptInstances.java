@@ -6,6 +6,7 @@ import io.roster.client.Instance;
 import io.roster.client.InstanceList;
 import io.roster.client.internal.session.InstanceKey;
 import io.roster.client.internal.session.ProtoMapper;
+import io.roster.client.internal.subscription.LocalView;
 import io.roster.proto.v1.Snapshot;
 import java.util.HashSet;
 import java.util.List;

@@ -6,7 +6,6 @@ import io.roster.client.Instance;
 import io.roster.client.InstanceList;
 import io.roster.client.InstanceList.Condition;
 import io.roster.client.View;
-import io.roster.client.internal.lookup.LocalView;
 import io.roster.client.internal.session.InstanceKey;
 import io.roster.client.internal.session.ProtoMapper;
 import io.roster.proto.v1.Diff;

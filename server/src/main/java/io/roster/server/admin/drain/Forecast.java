@@ -148,9 +148,9 @@ record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> sel
         List<Instance> kept = instances(after, left);
         List<Instance> lost = instances(before, Sets.difference(had, left));
         return views.stream()
-                .filter(view -> kept.stream().noneMatch(view::matches))
+                .filter(view -> kept.stream().noneMatch(view.matcher()))
                 .flatMap(view -> lost.stream()
-                        .filter(view::matches)
+                        .filter(view.matcher())
                         .map(each -> view.metadata().isEmpty()
                                 ? "cluster " + each.key().cluster()
                                 : "the metadata " + view.metadataText()))

@@ -4,6 +4,7 @@ package io.roster.server.core.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The instances of a service that one view selects. Immutable.
@@ -25,23 +26,19 @@ public record SelectedInstances(
     }
 
     /**
-     * Applies a view.
+     * Applies a view, without a fallback.
      *
      * @param threshold the protection threshold; negative if the list is never protected
      */
     static SelectedInstances of(List<Instance> all, View view, double threshold) {
         List<Instance> matching = new ArrayList<>();
+        Predicate<Instance> matches = view.matcher();
         int healthy = 0;
-        boolean takesCalls = false;
         for (Instance instance : all) {
-            if (view.matches(instance)) {
+            if (matches.test(instance)) {
                 matching.add(instance);
                 healthy += instance.isHealthy() ? 1 : 0;
-                takesCalls |= instance.takesCalls();
             }
-        }
-        if (view.prefersMetadata() && !takesCalls) {
-            return of(all, view.withoutPreference(), threshold).asFallback();
         }
         int total = matching.size();
         boolean isProtected = isProtected(healthy, total, threshold);
@@ -49,7 +46,7 @@ public record SelectedInstances(
         return new SelectedInstances(List.copyOf(matching), healthy, total, isProtected, digestOf(matching));
     }
 
-    private SelectedInstances asFallback() {
+    SelectedInstances asFallback() {
         return new SelectedInstances(instances, healthy, total, isProtected, digest, true);
     }
 
@@ -66,7 +63,9 @@ public record SelectedInstances(
 
     /** Whether an instance is one of the {@link #total} ones that the view of this list has matched. */
     boolean counts(Instance instance, View view) {
-        return isFallback ? view.selects(instance.key().cluster()) : view.matches(instance);
+        return isFallback
+                ? view.selects(instance.key().cluster())
+                : view.matcher().test(instance);
     }
 
     /** Whether so few instances are healthy that they would be overloaded if consumers did not use the others, too. */

@@ -275,9 +275,14 @@ public final class ServiceSnapshot {
 
     /** The list as a view shows it. */
     public SelectedInstances select(View view) {
-        return view.isAll()
-                ? all
-                : derived(view).get(view, () -> SelectedInstances.of(instances, view, protectionThreshold));
+        return view.isAll() ? all : derived(view).get(view, () -> compute(view));
+    }
+
+    /** Views that fall back to the same list share it. */
+    private SelectedInstances compute(View view) {
+        return view.fallsBackIn(instances)
+                ? select(view.withoutPreference()).asFallback()
+                : SelectedInstances.of(instances, view, protectionThreshold);
     }
 
     /** The same with the protection threshold as a client library expects it. */
@@ -286,7 +291,12 @@ public final class ServiceSnapshot {
         if (!selected.isProtected() || dialect == ListConsumer.Dialect.ROSTER || dialect.isLoadBalancer()) {
             return selected;
         }
-        return hasNacosProtection() ? selected.shownAsHealthy() : SelectedInstances.of(instances, view, -1);
+        if (hasNacosProtection()) {
+            return selected.shownAsHealthy();
+        }
+        return selected.isFallback()
+                ? SelectedInstances.of(instances, view.withoutPreference(), -1).asFallback()
+                : SelectedInstances.of(instances, view, -1);
     }
 
     /** This revision with the instances and the weights that a consumer gets. Equal consumers share the result. */

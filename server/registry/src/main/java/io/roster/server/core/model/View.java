@@ -3,10 +3,12 @@
 package io.roster.server.core.model;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -72,10 +74,20 @@ public record View(Set<String> clusters, boolean healthyOnly, Map<String, String
         return clusters.isEmpty() || clusters.contains(cluster);
     }
 
-    /** Whether an instance has one of the clusters and all the metadata, whatever its health. */
-    public boolean matches(Instance instance) {
-        return selects(instance.key().cluster())
-                && (metadata.isEmpty() || instance.metadata().entrySet().containsAll(metadata.entrySet()));
+    /** Tests whether an instance has one of the clusters and all the metadata, whatever its health. */
+    public Predicate<Instance> matcher() {
+        Predicate<Instance> all = each -> selects(each.key().cluster());
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            String key = entry.getKey();
+            String value = entry.getValue();
+            all = all.and(each -> value.equals(each.metadata().get(key)));
+        }
+        return all;
+    }
+
+    /** Whether it prefers metadata, and none of these instances with it takes calls. */
+    boolean fallsBackIn(List<Instance> instances) {
+        return prefersMetadata && instances.stream().noneMatch(matcher().and(Instance::takesCalls));
     }
 
     /** Whether the view contains an instance that matches. A protected list contains all of them. */

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.client.internal.lookup;
+package io.roster.client.internal.subscription;
 
 import io.roster.client.Instance;
 import io.roster.client.View;
