@@ -54,7 +54,7 @@ public final class ClientMetrics {
         return configs.rejections();
     }
 
-    /** How many subscribed instance lists are {@linkplain InstanceList#isStale stale} now. */
+    /** How many lists of subscriptions, also of those that a choice has started, are {@linkplain InstanceList#isStale stale} now. */
     public long staleLists() {
         return lists().filter(InstanceList::isStale).count();
     }

@@ -68,12 +68,19 @@ public record View(List<String> clusters, boolean healthyOnly, Map<String, Strin
 
     /** Returns a view with the clusters and the health filter of this one that is otherwise {@link #metadata(Map)}. */
     public View withMetadata(Map<String, String> entries) {
-        return new View(clusters, healthyOnly, entries, false);
+        return with(entries, false);
     }
 
     /** Returns a view with the clusters and the health filter of this one that is otherwise {@link #preferMetadata}. */
     public View withPreferredMetadata(Map<String, String> entries) {
-        return new View(clusters, healthyOnly, entries, true);
+        return with(entries, true);
+    }
+
+    private View with(Map<String, String> entries, boolean isPreferred) {
+        if (!metadata.isEmpty()) {
+            throw new IllegalStateException(this + " has metadata already; pass all entries at once");
+        }
+        return new View(clusters, healthyOnly, entries, isPreferred);
     }
 
     /** Each choice looks its view up, and most views have no metadata to iterate over. */

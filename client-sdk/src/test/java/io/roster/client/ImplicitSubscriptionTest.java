@@ -60,6 +60,18 @@ final class ImplicitSubscriptionTest {
     }
 
     @Test
+    void itsListCountsAsStaleDuringAnOutage() {
+        assertThat(choose()).contains(A);
+        network.run();
+        assertThat(client.metrics().staleLists()).isZero();
+
+        network.stop("a:1");
+        network.run();
+
+        assertThat(client.metrics().staleLists()).isEqualTo(1);
+    }
+
+    @Test
     void onlyTheFirstChoiceAsksTheServer() {
         assertThat(choose()).contains(A);
         server.change("orders", List.of(B), List.of(A));

@@ -3,6 +3,7 @@
 package io.roster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.roster.client.internal.cache.CacheKey;
 import io.roster.client.internal.subscription.LocalView;
@@ -49,6 +50,12 @@ final class MetadataViewsTest {
         assertThat(LocalView.matching(List.of(STABLE, idle), View.preferMetadata(V2)))
                 .containsExactly(STABLE, idle);
         assertThat(LocalView.matching(List.of(STABLE, idle), View.metadata(V2))).containsExactly(idle);
+    }
+
+    @Test
+    void aPreferenceCannotReplaceARequirement() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> View.metadata(V2).withPreferredMetadata(Map.of("lane", "a")));
     }
 
     @Test

@@ -83,10 +83,18 @@ record Target(ServiceName service, View view, String preferredCluster) {
                 throw new IllegalArgumentException(uri + ": " + parameter + " (expected: NAME=VALUE with one of "
                         + PARAMETERS + ", " + METADATA + "KEY or " + PREFER_METADATA + "KEY)");
             }
-            parameters.put(
-                    URLDecoder.decode(name, StandardCharsets.UTF_8),
-                    URLDecoder.decode(parameter.substring(equals + 1), StandardCharsets.UTF_8));
+            String value = parameter.substring(equals + 1);
+            if (PARAMETERS.contains(name)) {
+                parameters.put(name, URLDecoder.decode(value, StandardCharsets.UTF_8));
+            } else if (parameters.put(decodeMetadata(name), decodeMetadata(value)) != null) {
+                throw new IllegalArgumentException(uri + ": " + parameter + " (expected: one value for each key)");
+            }
         }
         return parameters;
+    }
+
+    /** A plus sign is no space here, because versions such as 1.0+b1 have one. */
+    private static String decodeMetadata(String text) {
+        return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 }

@@ -38,9 +38,9 @@ class TargetTest {
 
     @Test
     void metadataIsRequiredOrPreferred() {
-        assertThat(of("roster:///orders?metadata.version=v2&metadata.a%20b.c=d%26")
+        assertThat(of("roster:///orders?metadata.version=v2+b1&metadata.a%20b.c=d%26")
                         .view())
-                .isEqualTo(View.healthy().withMetadata(Map.of("version", "v2", "a b.c", "d&")));
+                .isEqualTo(View.healthy().withMetadata(Map.of("version", "v2+b1", "a b.c", "d&")));
         assertThat(of("roster:///orders?cluster=a&prefer-metadata.version=v2").view())
                 .isEqualTo(new View(List.of("a"), true).withPreferredMetadata(Map.of("version", "v2")));
     }
@@ -57,6 +57,7 @@ class TargetTest {
                 "roster:///orders?groups=east groups=east",
                 "roster:///orders?metadata.=v2 metadata.=v2",
                 "roster:///orders?metadata.a=1&prefer-metadata.b=2 either",
+                "roster:///orders?metadata.a=1&metadata.a=2 metadata.a=2",
                 "roster:///orders?healthy=yes healthy=yes"
             })
     void aMalformedTargetNamesTheFaultAndWhatIsExpected(String target, String fault) {

@@ -158,6 +158,31 @@ class CanaryIT {
                 .hasMessageContaining("view.metadata");
     }
 
+    @Test
+    void anIncompleteListDoesNotKeepAnAddressThatHasReturnedAsAnotherVersion() {
+        Instance late = Instance.builder("127.0.0.1", 1).metadata(V1).build();
+        Instance replaced = Instance.builder("127.0.0.1", 2).metadata(V1).build();
+        View old = View.metadata(V1);
+        int port = TestServer.freePorts();
+        TestServer first = TestServer.startOn(port);
+        try (RosterClient caller = first.client().timeout(Timeouts.EVENT).build()) {
+            try (first;
+                    RosterClient before = first.client().timeout(Timeouts.EVENT).build()) {
+                before.registerInstances("orders", List.of(late, replaced));
+                assertThat(caller.selectInstances("orders", old, true)).hasSize(2);
+            }
+            try (TestServer next = TestServer.startOn(port, "--startup-grace=1h", "--warm-start=false");
+                    RosterClient after = next.client().timeout(Timeouts.EVENT).build()) {
+                after.registerInstance(
+                        "orders", replaced.toBuilder().metadata(V2).build());
+
+                await().atMost(Timeouts.EVENT)
+                        .untilAsserted(() -> assertThat(caller.selectInstances("orders", old, true))
+                                .containsExactly(late));
+            }
+        }
+    }
+
     private static void awaitCall(HealthServer server) {
         long before = server.calls();
         await().atMost(Timeouts.EVENT).until(() -> server.calls() > before);

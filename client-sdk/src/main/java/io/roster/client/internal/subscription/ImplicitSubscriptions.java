@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,11 @@ public final class ImplicitSubscriptions {
             entry.isUsed = true;
         }
         return entry.subscription.list();
+    }
+
+    /** Any thread. */
+    Stream<Subscription> all() {
+        return entries.values().stream().map(entry -> entry.subscription);
     }
 
     @Nullable

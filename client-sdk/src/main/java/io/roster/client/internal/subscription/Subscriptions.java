@@ -94,9 +94,10 @@ public final class Subscriptions {
         return subscription == null ? null : subscription.list();
     }
 
-    /** All such lists, of every view. */
+    /** The lists of all explicit and implicit subscriptions. */
     public Stream<InstanceList> lists() {
-        return subscriptions.values().stream().flatMap(each -> Stream.ofNullable(each.list()));
+        return Stream.concat(subscriptions.values().stream(), implicit.all())
+                .flatMap(each -> Stream.ofNullable(each.list()));
     }
 
     /** The list of an implicit subscription, which this call keeps from expiring. */

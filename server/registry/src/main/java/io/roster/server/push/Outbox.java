@@ -320,8 +320,8 @@ public final class Outbox {
     }
 
     /** The instances that the client must not keep in addition to an incomplete list. */
-    List<InstanceKey> removedFrom(ServiceSnapshot list) {
-        return fanout.registry().lists().states().removed().of(list);
+    List<InstanceKey> removedFrom(ServiceSnapshot list, View view) {
+        return fanout.registry().lists().states().removed().of(list, view);
     }
 
     /** The client as the consumer of a view. It has no zone until one of its services is zone-aware. */

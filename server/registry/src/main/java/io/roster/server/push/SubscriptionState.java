@@ -213,7 +213,7 @@ final class SubscriptionState {
 
     private @Nullable Object full(ServiceSnapshot latest, Encoder encoder) {
         if (keepsEarlierList) {
-            List<InstanceKey> removed = outbox.removedFrom(feed.latest());
+            List<InstanceKey> removed = outbox.removedFrom(feed.latest(), view);
             Object marked = latest.derived(view)
                     .get(
                             new IncompleteKey(encoder, view, removed.size()),

@@ -311,6 +311,10 @@ abstract class SelectingCommand extends ServerCommand {
                             case LOSS_UNSPECIFIED, UNRECOGNIZED -> "";
                         },
                         named("no healthy instance left in cluster ", effect.getEmptiedClustersList()),
+                        // The other reasons have notes of their own.
+                        effect.getLoss() != ServiceEffect.Loss.LOSS_ALL && effect.getUnhealthyListed() == 0
+                                ? effect.getNeedsForce()
+                                : "",
                         effect.getUnhealthyListed() == 0
                                 ? ""
                                 : "protection threshold reached, so consumers get "

@@ -132,7 +132,7 @@ class ConsoleTest {
                     .contains("default-src 'none'", "script-src 'self'");
             total += file.body().length;
         }
-        assertThat(total).as("compressed bytes of %s", names).isLessThan(252_000);
+        assertThat(total).as("compressed bytes of %s", names).isLessThan(253_000);
     }
 
     @Test

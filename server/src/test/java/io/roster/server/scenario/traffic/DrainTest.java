@@ -268,7 +268,8 @@ public class DrainTest {
                         .build())
                 .next();
 
-        run(dryRun, "drain --zone " + name + " --dry-run");
+        assertThat(run(dryRun, "drain --zone " + name + " --dry-run").contains("metadata version=v2"))
+                .isEqualTo(!isPreferred);
         assertThat(run(isPreferred ? 0 : 1, "drain --zone " + name).contains("subscribers of the metadata version=v2"))
                 .isEqualTo(!isPreferred);
     }

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -276,6 +277,14 @@ public final class ServiceSnapshot {
     /** The list as a view shows it. */
     public SelectedInstances select(View view) {
         return view.isAll() ? all : derived(view).get(view, () -> compute(view));
+    }
+
+    /** The instances that the metadata of a view leaves out. */
+    public Stream<InstanceKey> leftOutByMetadata(View view) {
+        if (view.metadata().isEmpty() || select(view).isFallback()) {
+            return Stream.empty();
+        }
+        return instances.stream().filter(view.matcher().negate()).map(Instance::key);
     }
 
     /** Views that fall back to the same list share it. */

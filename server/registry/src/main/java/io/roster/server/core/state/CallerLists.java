@@ -5,6 +5,7 @@ package io.roster.server.core.state;
 import io.roster.server.client.Client;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.client.ClientRegistration;
+import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSettings;
@@ -13,6 +14,7 @@ import io.roster.server.core.model.TrafficRules;
 import io.roster.server.core.model.View;
 import io.roster.server.core.model.VipAddresses;
 import io.roster.server.text.Host;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -56,6 +58,11 @@ public final class CallerLists {
     /** Whether the lists are complete. Ask before reading a list, because it may become complete in between. */
     public ListStates states() {
         return states;
+    }
+
+    /** What a caller must not keep in addition to an incomplete list that a query has returned. */
+    public List<InstanceKey> removedFrom(ServiceSnapshot list, View view) {
+        return states.removed().of(list.zone().isEmpty() ? list : registry.snapshot(list.service()), view);
     }
 
     /** The list for a client. */

@@ -7,6 +7,7 @@ import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.TableSize;
+import io.roster.server.core.model.View;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,10 +40,16 @@ public final class RemovedInstances {
         return keys.getOrDefault(service, List.of());
     }
 
-    /** Those of a list, which may be inherited from another namespace. */
-    public List<InstanceKey> of(ServiceSnapshot list) {
-        ServiceSnapshot origin = list.origin();
-        return of(origin == null ? list.service() : origin.service());
+    /**
+     * Those of a list, which may be inherited from another namespace. A view also loses the instances that have returned
+     * with other metadata: a consumer that kept them would call the wrong version.
+     */
+    public List<InstanceKey> of(ServiceSnapshot whole, View view) {
+        ServiceSnapshot origin = whole.origin();
+        List<InstanceKey> removed = of(origin == null ? whole.service() : origin.service());
+        return isClosed || view.metadata().isEmpty()
+                ? removed
+                : Stream.concat(removed.stream(), whole.leftOutByMetadata(view)).toList();
     }
 
     /** Sets the listener for removals that cause no push, because the instance was not listed. */

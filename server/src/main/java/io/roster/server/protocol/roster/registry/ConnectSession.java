@@ -290,8 +290,7 @@ final class ConnectSession {
         CallerLists lists = parts.registry().lists();
         ListState state = lists.states().current();
         ServiceSnapshot list = lists.query(service, view, client);
-        replies.sendIfRoom(
-                encoder.reply(id, list, view, state, lists.states().removed().of(list)));
+        replies.sendIfRoom(encoder.reply(id, list, view, state, lists.removedFrom(list, view)));
         parts.queries().overRoster().increment();
     }
 

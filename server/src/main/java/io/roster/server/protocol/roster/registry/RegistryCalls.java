@@ -284,6 +284,6 @@ public final class RegistryCalls {
         CallerLists lists = registry.lists();
         ListState state = lists.states().current();
         ServiceSnapshot list = lists.query(service, view, () -> Text.host(caller.from()));
-        return NativeEncoder.list(list, view, state, lists.states().removed().of(list));
+        return NativeEncoder.list(list, view, state, lists.removedFrom(list, view));
     }
 }
