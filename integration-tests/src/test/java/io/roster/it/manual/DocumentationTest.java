@@ -227,8 +227,8 @@ class DocumentationTest {
 
     /** The names of all Java files, and of all calls and messages of the gRPC API. */
     private static Set<String> codeNames() throws IOException {
-        // The starter implements this interface of Spring Cloud.
-        Set<String> names = new HashSet<>(Set.of("DiscoveryClient"));
+        // The starter implements this interface of Spring Cloud, and the SDK is compared with Nacos's client.
+        Set<String> names = new HashSet<>(Set.of("DiscoveryClient", "NacosException"));
         names.addAll(matches(
                 Pattern.compile("alert: (\\w+)"),
                 Files.readString(Document.ROOT.resolve("server/docs/monitoring/alerts.yml"))));
