@@ -217,7 +217,7 @@ public interface Configs {
      * if (orders.size() > limit.get()) { ... }
      * }</pre>
      *
-     * @param parser turns a content into an immutable or thread-safe value, and rejects it by throwing an exception or
+     * @param parser turns content into an immutable or thread-safe value, and rejects it by throwing an exception or
      *     returning null. It runs on the {@linkplain RosterClientBuilder#listenerExecutor listener executor}. Its first
      *     call has a timeout of its own
      * @throws RosterException FAILED_PRECONDITION if the parser rejects the current version, NOT_FOUND if the

@@ -17,7 +17,7 @@ final class ConfigMailbox extends Mailbox<Configuration> {
     private final ConfigReceiver receiver;
 
     /**
-     * @param onOutcome runs on the loop when the listener has applied or rejected a content
+     * @param onOutcome runs on the loop when the listener has applied or rejected a version
      */
     ConfigMailbox(
             ConfigName name, ConfigListener listener, Executor executor, WatchSettings settings, Runnable onOutcome) {

@@ -31,7 +31,7 @@ final class ConfigReceiver {
 
     /**
      * @param rejections counts each rejected content once, however often the listener reports it
-     * @param onOutcome runs on any thread when the listener has applied or rejected a content
+     * @param onOutcome runs on any thread when the listener has applied or rejected a version
      */
     ConfigReceiver(ConfigListener listener, LongAdder rejections, Runnable onOutcome) {
         this.rejections = rejections;

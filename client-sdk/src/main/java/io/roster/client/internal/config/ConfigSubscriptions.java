@@ -73,7 +73,7 @@ public final class ConfigSubscriptions {
                 "subscribe to the configuration " + name, name, Objects.requireNonNull(listener, "listener")));
     }
 
-    /** Subscribes a binding; see {@link #firstValue}. It needs a content, so it never continues offline. */
+    /** Subscribes a binding; see {@link #firstValue}. It needs content, so it never continues offline. */
     public Call<@Nullable Void> bind(ConfigBinding<?> binding) {
         return calls.submit(new Subscribe(binding.operation(), binding.name(), binding) {
             @Override

@@ -44,7 +44,7 @@ final class PrefixMailbox extends Mailbox<Boolean> {
     private final Map<ConfigName, ConfigReceiver> receivers = new ConcurrentHashMap<>();
 
     /**
-     * @param onOutcome runs on the loop when the listener has applied or rejected a content
+     * @param onOutcome runs on the loop when the listener has applied or rejected a version
      * @param onIdle runs on the loop when the listener may have caught up
      */
     PrefixMailbox(

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class PrefixWatch implements WatchStream.Owner {
     private static final Logger log = LoggerFactory.getLogger(PrefixWatch.class);
 
-    /** Limits the memory, together with the server's limit for a content. */
+    /** Limits the memory, together with the server's limit for one configuration. */
     private static final int MAX_CONFIGS = 100_000;
 
     private final ConfigName prefix;
@@ -183,7 +183,7 @@ final class PrefixWatch implements WatchStream.Owner {
         Configuration last = known.get(name);
         Configuration version = SecretsGrant.marked(received, last, session);
         known.put(name, version);
-        // The listener is not called for a content that it has, so its last outcome holds for this version, too.
+        // The listener is not called for content that it has, so its last outcome holds for this version, too.
         report(name);
         if (!isWithheld(version)) {
             mailbox.offer(name, version);
@@ -192,7 +192,7 @@ final class PrefixWatch implements WatchStream.Owner {
         }
     }
 
-    /** The listener has no acknowledgement that could tell it about ciphertext. */
+    /** The listener has no acknowledgement through which it could detect ciphertext. */
     private boolean isWithheld(Configuration version) {
         return version.getLacksSecretsGrant() && ciphertext != CiphertextPolicy.IGNORE;
     }

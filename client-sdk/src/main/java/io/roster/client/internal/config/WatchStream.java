@@ -31,7 +31,7 @@ final class WatchStream {
 
         void onEvent(Session session, ConfigEvent event);
 
-        /** The call has ended, or a request for a content has failed. */
+        /** The call has ended, or a request for content has failed. */
         void onEnd(Session session, Status status, long retryAfterMs);
     }
 
@@ -122,7 +122,7 @@ final class WatchStream {
     }
 
     /**
-     * Requests a content that is too long for an event.
+     * Requests content that is too large for an event.
      *
      * @param onResponse gets null if the configuration was removed before this request. The next event reports that
      */

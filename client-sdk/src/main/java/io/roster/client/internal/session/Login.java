@@ -47,7 +47,7 @@ final class Login {
     /** Counts the tokens. */
     private int number;
 
-    /** @param onError is told of each failed login, on the loop */
+    /** @param onError is called for each failed login, on the loop */
     Login(EventLoop loop, Channel channel, ClientIdentity identity, Consumer<Throwable> onError) {
         this.onError = onError;
         this.loop = loop;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class ServiceNamesWatch {
     private static final Logger log = LoggerFactory.getLogger(ServiceNamesWatch.class);
 
-    /** Is told how the streams of a watch fare. */
+    /** Receives the results of a watch's streams. */
     interface Owner {
         /** The listener has been given the names. */
         void onNames();

@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells listeners when the state or the server of the client changes. Loop only, except for {@link #watch}. */
+/** Notifies listeners when the client's state or server changes. Loop only, except for {@link #watch}. */
 public final class StatusWatches implements ConnectionObserver {
     private final EventLoop loop;
     private final Calls calls;

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /**
  * A watch that is being opened.
  *
- * @param opened has its answer when the watch is in effect; if it fails or is withdrawn, the watch ends
+ * @param opened completes when the watch is in effect; if it fails or is withdrawn, the watch ends
  * @param end ends the watch; any thread
  */
 public record Watch(Call<Void> opened, Supplier<CompletableFuture<Void>> end) {}

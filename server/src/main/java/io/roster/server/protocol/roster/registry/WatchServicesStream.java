@@ -39,7 +39,7 @@ final class WatchServicesStream extends StreamCall<WatchServicesRequest> impleme
     /** The memory of a watch without names, by estimate. Names are charged in steps of this size, too. */
     private static final long STEP_BYTES = 2_000;
 
-    /** How often a stream looks whether the server has all services again. No event tells that in a cluster. */
+    /** How often a stream checks whether the server has all services again. No event signals that in a cluster. */
     private static final long RECHECK_MS = 500;
 
     private final ConnectParts parts;
