@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.client;
 
+import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class PublishOptions {
+    private static final List<String> TYPES =
+            List.of("yaml", "yml", "json", "properties", "toml", "xml", "text", "html");
+
     private final @Nullable String type;
     private final OptionalLong expectedRevision;
     private final String message;
@@ -37,11 +42,15 @@ public final class PublishOptions {
     /**
      * Gives the configuration a type, and checks the content for it.
      *
-     * @param type {@code yaml}, {@code json}, {@code properties}, {@code toml} or {@code xml}. Other types, such as
-     *     {@code text}, are stored without a check
+     * @param type {@code yaml}, {@code json}, {@code properties}, {@code toml} or {@code xml}; or {@code text} or
+     *     {@code html}, which have no syntax to check
+     * @throws IllegalArgumentException for any other type, because the server would store it without a check
      */
     public static PublishOptions checkedAs(String type) {
-        return new PublishOptions(Objects.requireNonNull(type, "type"), OptionalLong.empty(), "");
+        if (!TYPES.contains(Objects.requireNonNull(type, "type").toLowerCase(Locale.ROOT))) {
+            throw new IllegalArgumentException("type: " + type + " (expected: one of " + TYPES + ")");
+        }
+        return new PublishOptions(type, OptionalLong.empty(), "");
     }
 
     /** Returns these options with a condition; see {@link Configs#publish(ConfigName, String, long)}. */

@@ -6,6 +6,7 @@ import static io.roster.client.ScriptedConfigs.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Status;
 import io.roster.client.RosterException.Code;
 import io.roster.proto.v1.ConfigEvent;
 import java.lang.reflect.InvocationHandler;
@@ -55,6 +56,40 @@ final class BindingTest {
         runUntilTheWatchEnds();
         assertThat(server.reports.getLast().getError()).contains("ten");
         assertThat(server.reports.getLast().getLeaving()).isTrue();
+    }
+
+    @Test
+    void aSecondBindingWaitsUntilTheStreamHasThePresentVersion() {
+        var bound = bindAgain();
+        server.answerRead(version("limit", 3, "9"));
+        server.push(version("limit", 2, "8"));
+        server.answerRead(version("limit", 3, "9"));
+        assertThat(bound).isNotDone();
+
+        server.push(version("limit", 3, "9"));
+        server.answerRead(version("limit", 3, "9"));
+
+        assertThat(network.answer(bound).get()).isEqualTo(9);
+        assertThat(server.watches).hasSize(1);
+    }
+
+    @Test
+    void aSecondBindingTakesTheKnownVersionIfItsReadFails() {
+        var bound = bindAgain();
+
+        server.reads.remove().onError(Status.RESOURCE_EXHAUSTED.asException());
+
+        assertThat(network.answer(bound).get()).isEqualTo(7);
+        assertThat(server.watches.getLast().isCancelled()).isFalse();
+    }
+
+    @Test
+    void aSecondBindingTakesTheKnownVersionIfTheServerIsSilent() {
+        var bound = bindAgain();
+
+        network.advance(TestNetwork.TIMEOUT_MS);
+
+        assertThat(network.answer(bound).get()).isEqualTo(7);
     }
 
     @Test
@@ -165,6 +200,16 @@ final class BindingTest {
 
     private CompletableFuture<BoundConfig<Integer>> bind(UnaryOperator<RosterClientBuilder> builder) {
         return network.client(builder, "a:1").asyncConfigs().bindAsync("limit", Integer::valueOf);
+    }
+
+    /** Binds a name of which the client has revision 1 already. */
+    private CompletableFuture<BoundConfig<Integer>> bindAgain() {
+        AsyncConfigs configs = network.client("a:1").asyncConfigs();
+        var unused = configs.bindAsync("limit", Integer::valueOf);
+        server.push(version("limit", 1, "7"));
+        CompletableFuture<BoundConfig<Integer>> second = configs.bindAsync("limit", Integer::valueOf);
+        network.run();
+        return second;
     }
 
     /** The thread that fails the future takes the subscription back afterwards. */

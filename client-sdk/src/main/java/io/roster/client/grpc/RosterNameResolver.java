@@ -187,8 +187,12 @@ final class RosterNameResolver extends NameResolver {
         if (!wanted.preferredCluster().isEmpty()) {
             attributes.set(WeightedLoadBalancer.PREFERRED_CLUSTER, wanted.preferredCluster());
         }
+        if (!wanted.view().clusters().isEmpty()
+                || (!wanted.view().metadata().isEmpty() && !wanted.view().prefersMetadata())) {
+            attributes.set(WeightedLoadBalancer.WHY_EMPTY, "no instance of the service matches " + uri);
+        }
         if (!unknown.isEmpty()) {
-            attributes.set(WeightedLoadBalancer.UNKNOWN_HOST, unknown.get(0));
+            attributes.set(WeightedLoadBalancer.WHY_EMPTY, "cannot resolve the host name " + unknown.get(0));
             if (!unknown.equals(latest.unknownHosts())) {
                 log.warn("{} leaves out instances until their host names resolve: {}", uri, unknown);
             }

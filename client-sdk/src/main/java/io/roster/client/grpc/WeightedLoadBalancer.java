@@ -32,8 +32,8 @@ final class WeightedLoadBalancer extends LoadBalancer {
     @EquivalentAddressGroup.Attr
     static final Attributes.Key<String> CLUSTER = Attributes.Key.create("io.roster.client.grpc.cluster");
 
-    /** The host of an instance that is missing from the addresses, because it does not resolve. */
-    static final Attributes.Key<String> UNKNOWN_HOST = Attributes.Key.create("io.roster.client.grpc.unknownHost");
+    /** The error for calls if there are no addresses, although the service may have instances. */
+    static final Attributes.Key<String> WHY_EMPTY = Attributes.Key.create("io.roster.client.grpc.whyEmpty");
 
     /** The cluster that the target prefers. It is no part of the service config, which a channel may ignore. */
     static final Attributes.Key<String> PREFERRED_CLUSTER = Attributes.Key.create("io.roster.client.grpc.prefer");
@@ -97,10 +97,8 @@ final class WeightedLoadBalancer extends LoadBalancer {
             connection.end();
         });
         if (connections.isEmpty()) {
-            String unknown = resolved.getAttributes().get(UNKNOWN_HOST);
-            failure = unknown == null
-                    ? NO_INSTANCES
-                    : Status.UNAVAILABLE.withDescription("cannot resolve the host name " + unknown);
+            String why = resolved.getAttributes().get(WHY_EMPTY);
+            failure = why == null ? NO_INSTANCES : Status.UNAVAILABLE.withDescription(why);
         }
         update();
         return Status.OK;

@@ -329,6 +329,8 @@ class GrpcTargetIT {
                                 + " [namespace, group, cluster, prefer, healthy])");
         assertThat(failure(channel(TARGET + "?namespace=missing")).getDescription())
                 .isEqualTo("the service has no instances");
+        assertThat(failure(channel(TARGET + "?metadata.version=v9")).getDescription())
+                .isEqualTo("no instance of the service matches " + TARGET + "?metadata.version=v9");
         ManagedChannel channel = channel(TARGET);
         assertThat(failure(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         registered();

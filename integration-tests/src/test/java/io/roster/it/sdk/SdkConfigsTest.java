@@ -118,6 +118,23 @@ class SdkConfigsTest {
     }
 
     @Test
+    void aBindingHasTheLastChangeOfANameThatTheClientFollowsAlready() {
+        try (Subscription unused = configs.watch("followed", config -> {})) {
+            for (int i = 0; i < 100; i++) {
+                boolean isDeleted = i % 3 == 2;
+                if (isDeleted) {
+                    configs.delete("followed");
+                } else {
+                    configs.publish("followed", Integer.toString(i));
+                }
+                try (BoundConfig<Integer> bound = configs.bind("followed", Integer::valueOf, -1)) {
+                    assertThat(bound.get()).isEqualTo(isDeleted ? -1 : i);
+                }
+            }
+        }
+    }
+
+    @Test
     void theDefaultStandsForAMissingAndADeletedConfiguration() {
         try (BoundConfig<Integer> limit = configs.bind("optional", Integer::valueOf, 1)) {
             assertThat(limit.get()).isOne();
@@ -266,6 +283,7 @@ class SdkConfigsTest {
     @Test
     void aCheckedPublishRejectsWrongSyntaxAndStoresTheType() {
         assertFails(Code.INVALID_ARGUMENT, () -> configs.publish("y.yaml", "a: [1", PublishOptions.checked()));
+        assertThatThrownBy(() -> PublishOptions.checkedAs("jsn")).hasMessageStartingWith("type: jsn (expected: ");
         assertFails(Code.INVALID_ARGUMENT, () -> configs.publish("typed", "{", PublishOptions.checkedAs("json")));
         assertThat(configs.get("y.yaml")).isEmpty();
 

@@ -40,6 +40,9 @@ final class ConfigSubscription implements WatchStream.Owner {
     private final List<ConfigMailbox> mailboxes = new ArrayList<>();
     private final List<Consumer<@Nullable Rejection>> waiting = new ArrayList<>();
 
+    /** Each runs once, after the next version or refusal, or when the subscription ends. */
+    private final List<Runnable> behind = new ArrayList<>();
+
     /** The latest version; null before it is known. */
     private @Nullable Configuration latest;
 
@@ -111,6 +114,40 @@ final class ConfigSubscription implements WatchStream.Owner {
         } else {
             waiting.add(done);
         }
+    }
+
+    /**
+     * Reads the configuration, and waits until the stream has delivered that version or a later one. Listeners get only
+     * what the stream sends, because the response of the read may overtake older events.
+     *
+     * @param then also runs if the read fails; it does not run if neither the read nor the stream continues
+     */
+    void catchUp(Session session, Runnable then) {
+        int before = versions;
+        stream.read(
+                session,
+                name,
+                found -> {
+                    if (!hasListeners() || isUnconfirmed || hasDelivered(found)) {
+                        then.run();
+                    } else if (before != versions && !isFetching) {
+                        catchUp(session, then);
+                    } else {
+                        behind.add(() -> catchUp(session, then));
+                    }
+                },
+                (status, retryAfterMs) -> then.run());
+    }
+
+    /** @param read null if the configuration does not exist */
+    private boolean hasDelivered(@Nullable Configuration read) {
+        Configuration last = lastReceived();
+        if (last == null || last.getRemoved()) {
+            return last != null && (read == null || revision >= read.getRevision());
+        }
+        return read != null
+                && (Math.max(revision, last.getRevision()) >= read.getRevision()
+                        || last.getContent().equals(read.getContent()));
     }
 
     @Override
@@ -323,6 +360,13 @@ final class ConfigSubscription implements WatchStream.Owner {
         List<Consumer<@Nullable Rejection>> ended = List.copyOf(waiting);
         waiting.clear();
         ended.forEach(done -> done.accept(refusal));
+        continueCatchUps();
+    }
+
+    private void continueCatchUps() {
+        List<Runnable> continued = List.copyOf(behind);
+        behind.clear();
+        continued.forEach(Runnable::run);
     }
 
     @Override
@@ -360,6 +404,7 @@ final class ConfigSubscription implements WatchStream.Owner {
     CompletableFuture<Void> close() {
         mailboxes.forEach(ConfigMailbox::close);
         mailboxes.clear();
+        continueCatchUps();
         return stream.close();
     }
 }

@@ -73,12 +73,9 @@ public final class ConfigSubscriptions {
                 "subscribe to the configuration " + name, name, Objects.requireNonNull(listener, "listener")));
     }
 
-    /** Subscribes a binding; see {@link #firstValue}. It needs content, so it never continues offline. */
+    /** Subscribes a binding; see {@link #firstValue}. */
     public Call<@Nullable Void> bind(ConfigBinding<?> binding) {
-        return calls.submit(new Subscribe(binding.operation(), binding.name(), binding) {
-            @Override
-            protected void continueOffline() {}
-        });
+        return calls.submit(new Bind(binding));
     }
 
     /** Completes when a binding whose content is known has a value, and fails if it gets none. */
@@ -214,6 +211,43 @@ public final class ConfigSubscriptions {
                 remove(name, listener);
             }
         }
+    }
+
+    /** A binding starts with the server's present version, even if the stream that it joins is a moment behind. */
+    private final class Bind extends Subscribe {
+        private final ConfigName bound;
+        private boolean hasJoined;
+
+        Bind(ConfigBinding<?> binding) {
+            super(binding.operation(), binding.name(), binding);
+            this.bound = binding.name();
+        }
+
+        @Override
+        protected void begin() {
+            ConfigSubscription present = all.get(bound);
+            if (present == null || session == null) {
+                join();
+            } else {
+                present.catchUp(session, this::join);
+            }
+        }
+
+        private void join() {
+            if (!hasJoined && !answer().isDone()) {
+                hasJoined = true;
+                super.begin();
+            }
+        }
+
+        @Override
+        protected void answerFromMemory() {
+            join();
+        }
+
+        /** A binding needs content. */
+        @Override
+        protected void continueOffline() {}
     }
 
     private final class WatchPrefix extends LocalCall {

@@ -128,23 +128,41 @@ final class WatchStream {
      */
     void get(Session session, ConfigName name, Consumer<@Nullable Configuration> onResponse) {
         int opened = number;
-        session.call(
-                ConfigGrpc.getGetMethod(),
-                ConfigMessages.get(name, settings.labels(), session),
-                GET_TIMEOUT_MS,
+        read(
+                session,
+                name,
                 found -> {
                     if (opened == number) {
                         onResponse.accept(found);
                     }
                 },
                 (status, retryAfterMs) -> {
-                    if (opened != number) {
-                        return;
+                    if (opened == number) {
+                        owner.onEnd(session, status, retryAfterMs);
                     }
+                });
+    }
+
+    /**
+     * Reads the version that the calls of this stream get.
+     *
+     * @param onResponse gets null if the configuration does not exist
+     */
+    void read(
+            Session session,
+            ConfigName name,
+            Consumer<@Nullable Configuration> onResponse,
+            Session.OnFailure onFailure) {
+        session.call(
+                ConfigGrpc.getGetMethod(),
+                ConfigMessages.get(name, settings.labels(), session),
+                GET_TIMEOUT_MS,
+                onResponse::accept,
+                (status, retryAfterMs) -> {
                     if (status.getCode() == Status.Code.NOT_FOUND) {
                         onResponse.accept(null);
                     } else {
-                        owner.onEnd(session, status, retryAfterMs);
+                        onFailure.accept(status, retryAfterMs);
                     }
                 });
     }
