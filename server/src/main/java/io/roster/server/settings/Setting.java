@@ -276,7 +276,7 @@ public enum Setting {
             Group.CONNECTION_LIMITS,
             "2000",
             ValueType.COUNT,
-            "Rate limit: new gRPC streams per second. A burst can have five times as many."),
+            "Rate limit: new gRPC streams per second. An account's burst can have five times as many."),
     MAX_CLIENTS(Group.REGISTRY_LIMITS, "2000000", ValueType.COUNT, "Maximum number of clients."),
     MAX_SERVICES(
             Group.REGISTRY_LIMITS,

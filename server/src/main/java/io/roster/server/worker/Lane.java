@@ -114,6 +114,11 @@ public final class Lane implements Executor, AutoCloseable {
         return task -> execute(caller, task);
     }
 
+    /** Runs tasks within the share of a namespace: for work whose caller is not known, as on another member. */
+    public Executor ofNamespace(String namespace) {
+        return of(Budget.namespace(namespace));
+    }
+
     private void execute(String caller, Runnable task) {
         Admission admission = add(caller, task, null, true);
         if (admission != Admission.ACCEPTED) {

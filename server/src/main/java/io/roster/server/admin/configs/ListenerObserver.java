@@ -17,6 +17,7 @@ import io.roster.server.config.ListenerEndings;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.config.ReadIndex;
+import io.roster.server.core.model.Budget;
 import io.roster.server.storage.format.ConfigMapper;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
@@ -60,7 +61,7 @@ public final class ListenerObserver {
                 "ObserveListeners",
                 Encoding.of(StoredConfigKey.parser()),
                 Encoding.of(ObservedListeners.parser()),
-                key -> lane.submit(() -> observeHere(ConfigMapper.key(key))));
+                key -> lane.submit(Budget.namespace(key.getNamespace()), () -> observeHere(ConfigMapper.key(key))));
     }
 
     /** Asks all members at the same time, so that their answers describe the same moment. */

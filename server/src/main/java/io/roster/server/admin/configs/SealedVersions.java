@@ -10,6 +10,7 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ConfigVersion;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.config.secret.SealedValues;
+import io.roster.server.core.model.Budget;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
@@ -74,7 +75,9 @@ final class SealedVersions {
             results.put(input, false);
             return CompletableFuture.completedFuture(false);
         }
-        return pending.computeIfAbsent(input, same -> searches.submit(() -> search(input, key, version)))
+        return pending.computeIfAbsent(
+                        input,
+                        same -> searches.submit(Budget.namespace(key.namespace()), () -> search(input, key, version)))
                 .whenComplete((isSealed, failure) -> pending.remove(input));
     }
 

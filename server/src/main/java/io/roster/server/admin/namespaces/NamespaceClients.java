@@ -56,7 +56,8 @@ public final class NamespaceClients {
                 others,
                 OperatorGrpc.getGetNamespaceUseMethod(),
                 request -> fanouts.subscribersIn(request.getId())
-                        .thenApplyAsync(subscribers -> here(request.getId(), subscribers), lane));
+                        .thenApplyAsync(
+                                subscribers -> here(request.getId(), subscribers), lane.ofNamespace(request.getId())));
     }
 
     /** The caller must be authorized already. */

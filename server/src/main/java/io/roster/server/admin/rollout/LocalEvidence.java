@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -41,8 +42,11 @@ record LocalEvidence(Registry registry, Lane lane) {
                 request.getAddressesList().stream().map(Host::of).collect(Collectors.toSet()),
                 Set.copyOf(request.getProcessesList()),
                 request.hasService() ? StoredMapper.name(request.getService()) : null);
+        // The namespaces are those of one configuration's listeners, so usually there is only one.
+        Executor share = lane.ofNamespace(Iterables.getFirst(
+                request.getNamespacesList(), request.getService().getNamespace()));
         CompletableFuture<List<ObservedInstance>> deregistered = request.hasDeregisteredSinceMs()
-                ? deregistered(filter, request.getDeregisteredSinceMs())
+                ? deregistered(filter, request.getDeregisteredSinceMs(), share)
                 : CompletableFuture.completedFuture(List.of());
         return registered(filter)
                 .thenCombineAsync(
@@ -51,7 +55,7 @@ record LocalEvidence(Registry registry, Lane lane) {
                                 .addAllRegistered(present)
                                 .addAllDeregistered(gone)
                                 .build(),
-                        lane);
+                        share);
     }
 
     private record Filter(
@@ -106,7 +110,7 @@ record LocalEvidence(Registry registry, Lane lane) {
         return !instance.isEnabled() || instance.weight() == 0;
     }
 
-    private CompletableFuture<List<ObservedInstance>> deregistered(Filter filter, long sinceMs) {
+    private CompletableFuture<List<ObservedInstance>> deregistered(Filter filter, long sinceMs, Executor share) {
         Histories histories = registry.histories();
         long clockOffsetMs = registry.clock().rising().nowMs() - histories.wallClockMs();
         return histories
@@ -137,7 +141,7 @@ record LocalEvidence(Registry registry, Lane lane) {
                             }
                             return List.copyOf(found);
                         },
-                        lane);
+                        share);
     }
 
     private static ObservedInstance.Builder message(StoredServiceName service, InstanceKey key, ClientInfo client) {

@@ -18,6 +18,7 @@ import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
@@ -56,11 +57,17 @@ public final class Observer {
 
     /** Members that do not answer within a few seconds are named as silent. */
     public CompletableFuture<Observation> observe(ConfigKey key) {
+        Executor share = lane.ofNamespace(key.namespace());
         return listeners
                 .askAll(key)
-                .thenCompose(found -> lane.submit(() -> new ObservationBuilder(
-                        store.configs(), key, found, registry.clock().rising().nowMs())))
-                .thenCompose(this::addInstances);
+                .thenApplyAsync(
+                        found -> new ObservationBuilder(
+                                store.configs(),
+                                key,
+                                found,
+                                registry.clock().rising().nowMs()),
+                        share)
+                .thenCompose(builder -> addInstances(builder, share));
     }
 
     /** The least time between two observations of a configuration: each one may read every instance. */
@@ -72,12 +79,12 @@ public final class Observer {
         return instances;
     }
 
-    private CompletableFuture<Observation> addInstances(ObservationBuilder builder) {
+    private CompletableFuture<Observation> addInstances(ObservationBuilder builder, Executor share) {
         ObserveInstancesRequest request = builder.request();
         return instances
                 .askOthers(request)
                 .thenCombine(instances.askHere(request), Answers::withOwn)
-                .thenCompose(found -> lane.submit(() -> builder.build(found, goneMembers())));
+                .thenApplyAsync(found -> builder.build(found, goneMembers()), share);
     }
 
     private Set<String> goneMembers() {

@@ -138,7 +138,7 @@ public final class SecretCalls implements Feature {
     private CompletableFuture<SealResponse> encrypt(
             Caller caller, String action, SecretScope scope, Function<SecretKeys, SealedValue> encryption) {
         access.authorizeConfig(caller, Role.WRITE, scope.namespace(), scope.name(), action);
-        return seals.submit(() -> {
+        return seals.submit(caller.budgetName(), () -> {
             SealedValue sealed = encryption.apply(keysOfMembers.confirmed());
             access.auditAccess(caller, action, scope.toString(), "OK");
             return SealResponse.newBuilder()

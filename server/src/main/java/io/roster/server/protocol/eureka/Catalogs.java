@@ -31,6 +31,9 @@ final class Catalogs implements AutoCloseable {
 
     private static final Purpose BUILDS = new Purpose("eureka-catalog", "builds", 1, 100);
 
+    /** Explanations have one share of the lane, so that they leave room for the builds that clients wait for. */
+    private static final String EXPLANATIONS = "explanations";
+
     /** Builds also run without requests: a client may know a short-lived instance from another server, and need its end. */
     private static final long PERIOD_MS = 5_000;
 
@@ -90,7 +93,7 @@ final class Catalogs implements AutoCloseable {
     /** See {@link ListedServices#whyLeftOut}. */
     CompletableFuture<Sentence> whyLeftOut(ServiceName service) {
         return service.namespace().equals(namespace) && service.group().equals(ServiceName.DEFAULT_GROUP)
-                ? current().thenCompose(built -> lane.submit(() -> services.whyLeftOut(service)))
+                ? current().thenCompose(built -> lane.submit(EXPLANATIONS, () -> services.whyLeftOut(service)))
                 : CompletableFuture.completedFuture(Sentence.EMPTY);
     }
 

@@ -5,6 +5,7 @@ package io.roster.server.storage.raft;
 import io.roster.server.config.ConfigCommand;
 import io.roster.server.config.ConfigState;
 import io.roster.server.config.OldVersions;
+import io.roster.server.core.model.Budget;
 import io.roster.server.loop.Threads;
 import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
@@ -59,7 +60,9 @@ final class DiskReserve {
     private final AtomicLong admitted = new AtomicLong();
 
     private final AtomicLong completed = new AtomicLong();
-    private final AtomicLong waitingBytes = new AtomicLong();
+
+    /** The publishes that wait for space, by sender. */
+    private final Budget waitingBytes = WaitingCommands.bytesBudget(Budget.MOST);
 
     /** How far {@link #admitted} may grow, according to the last measurement. */
     private volatile long admissible = Long.MAX_VALUE;
@@ -97,22 +100,22 @@ final class DiskReserve {
         opened.every(1_000, this::onSecond);
     }
 
-    /** Calls {@code write} when the disk has room for the command, which is usually at once. */
-    <T> CompletableFuture<T> whenRoom(ConfigCommand command, Supplier<CompletableFuture<T>> write) {
+    /** Calls {@code write} when the disk has room for the command, usually at once. The sender is charged meanwhile. */
+    <T> CompletableFuture<T> whenRoom(String sender, ConfigCommand command, Supplier<CompletableFuture<T>> write) {
         long bytes = bytesOf(command);
         Lane checks = lane;
-        if (checks == null || bytes == 0 || (waitingBytes.get() == 0 && admitted.get() + bytes <= admissible)) {
+        if (checks == null || bytes == 0 || (waitingBytes.used() == 0 && admitted.get() + bytes <= admissible)) {
             return admit(bytes, write);
         }
-        if (waitingBytes.get() > WaitingCommands.MAX_WAITING_BYTES) {
+        if (!waitingBytes.fits(sender, bytes)) {
             return CompletableFuture.failedFuture(WaitingCommands.tooMany());
         }
-        waitingBytes.addAndGet(bytes);
+        waitingBytes.count(sender, bytes);
         // Completed last, so that the lane admits each publish before it checks the next one.
         CompletableFuture<Long> queued = new CompletableFuture<>();
-        CompletableFuture<T> written = queued.thenApplyAsync(this::makeRoom, checks)
+        CompletableFuture<T> written = queued.thenApplyAsync(this::makeRoom, checks.of(sender))
                 .completeOnTimeout(full("freeing space takes too long"), TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .whenComplete((shortage, failure) -> waitingBytes.addAndGet(-bytes))
+                .whenComplete((shortage, failure) -> waitingBytes.count(sender, -bytes))
                 .thenCompose(shortage -> {
                     if (!shortage.isEmpty()) {
                         throw RegistryException.unavailable(ErrorText.WRITE_FAILED.of(shortage))

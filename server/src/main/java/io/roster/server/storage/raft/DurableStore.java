@@ -374,7 +374,7 @@ public final class DurableStore implements Namespaces, AccountStore, ConfigStore
 
     @Override
     public CompletableFuture<Long> execute(ConfigCommand command, long requestKey) {
-        return reserve.whenRoom(command, () -> write(command, requestKey));
+        return reserve.whenRoom(sender(command), command, () -> write(command, requestKey));
     }
 
     private CompletableFuture<Long> write(ConfigCommand command, long requestKey) {

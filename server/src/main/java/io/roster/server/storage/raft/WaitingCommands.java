@@ -40,7 +40,7 @@ final class WaitingCommands {
     static final int MAX_WAITING = 4_000;
 
     /** A command stays in memory even if its caller has left, and with that the budget of requests. */
-    static final long MAX_WAITING_BYTES = Math.max(
+    private static final long MAX_WAITING_BYTES = Math.max(
             CommandLog.MAX_COMMAND_BYTES,
             Math.min(48L << 20, Runtime.getRuntime().maxMemory() / 12));
 
@@ -70,10 +70,14 @@ final class WaitingCommands {
     /** @param share what one sender can use of what the others leave */
     WaitingCommands(ReopeningLog commands, double share) {
         this.commands = commands;
-        // A lone sender has room for the largest command.
-        long maxBytes = Math.max(MAX_WAITING_BYTES, (long) (CommandLog.MAX_COMMAND_BYTES / share) + 1);
         this.pending = new Budget("changes that wait for the disk", MAX_WAITING, share, "try again later");
-        this.pendingBytes = new Budget("bytes that wait for the disk", maxBytes, share, "try again later");
+        this.pendingBytes = bytesBudget(share);
+    }
+
+    /** A budget for commands that wait, in which a lone sender has room for the largest command. */
+    static Budget bytesBudget(double share) {
+        long maxBytes = Math.max(MAX_WAITING_BYTES, (long) (CommandLog.MAX_COMMAND_BYTES / share) + 1);
+        return new Budget("bytes that wait for the disk", maxBytes, share, "try again later");
     }
 
     /** Identifies the commands of this run in the log. */

@@ -74,7 +74,7 @@ public abstract class StreamCall<Q> extends ServerCall.Listener<Q> {
     public final StreamCall<Q> open() {
         onLoop(() -> {
             try {
-                limits.enter(peer);
+                limits.enter(peer, CallerAttributes.account(attributes));
                 isCounted = true;
                 reserveMemory();
                 out.open();

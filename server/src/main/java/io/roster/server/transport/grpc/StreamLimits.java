@@ -46,9 +46,10 @@ public final class StreamLimits {
     /**
      * Counts a stream.
      *
+     * @param account empty if the stream has none
      * @throws RegistryException RESOURCE_EXHAUSTED if a limit is exceeded; then the stream is not counted
      */
-    public void enter(PeerAddress peer) {
+    public void enter(PeerAddress peer, String account) {
         if (byAddress.merge(peer.network(), 1, Integer::sum) > maxPerAddress) {
             leaveAddress(peer);
             throw refused(
@@ -61,7 +62,7 @@ public final class StreamLimits {
             leave(peer);
             throw refused(peer, RegistryException.exhausted("max-streams", max, "raise the limit"), RETRY_AFTER_MS);
         }
-        long retryAfterMs = rate.tryEnter();
+        long retryAfterMs = rate.tryEnter(account);
         if (retryAfterMs > 0) {
             leave(peer);
             throw refused(

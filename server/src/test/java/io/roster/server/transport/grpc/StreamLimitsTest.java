@@ -26,10 +26,10 @@ class StreamLimitsTest {
     @Test
     void streamsAreLimitedPerAddressAndInTotal() {
         StreamLimits limits = limits(2, 3, 1_000);
-        limits.enter(GATEWAY);
-        limits.enter(GATEWAY);
+        limits.enter(GATEWAY, "");
+        limits.enter(GATEWAY, "");
         assertThat(refusal(limits, GATEWAY)).hasMessageStartingWith("streams-per-address: limit of 2 reached");
-        limits.enter(WORKER);
+        limits.enter(WORKER, "");
         RegistryException tooMany = refusal(limits, WORKER);
         assertThat(tooMany).hasMessageStartingWith("max-streams: limit of 3 reached");
         assertThat(tooMany.code()).isEqualTo(RegistryException.Code.RESOURCE_EXHAUSTED);
@@ -37,13 +37,13 @@ class StreamLimitsTest {
         assertThat(limits.count()).isEqualTo(3);
         assertThat(limits.rejectedCount()).isEqualTo(2);
         limits.leave(GATEWAY);
-        limits.enter(WORKER);
+        limits.enter(WORKER, "");
         limits.leave(GATEWAY);
         limits.leave(WORKER);
         limits.leave(WORKER);
         assertThat(limits.count()).isZero();
-        limits.enter(GATEWAY);
-        limits.enter(GATEWAY);
+        limits.enter(GATEWAY, "");
+        limits.enter(GATEWAY, "");
     }
 
     @Test
@@ -52,7 +52,7 @@ class StreamLimitsTest {
         TestNode node = new TestNode(1, Limits.DEFAULT, 10_000);
         node.node().startupGrace().awaitRetries(limits::expectsRetries);
         for (int i = 0; i < 5; i++) {
-            limits.enter(GATEWAY);
+            limits.enter(GATEWAY, "");
         }
         for (int i = 0; i < 19; i++) {
             assertThat(refusal(limits, GATEWAY).retryAfterMs()).isPositive();
@@ -81,6 +81,19 @@ class StreamLimitsTest {
         nowNanos += TimeUnit.SECONDS.toNanos(3_600);
         assertThat(entering(limits, 1_000)).isEqualTo(500);
         assertThat(limits.count()).isEqualTo(1_110);
+    }
+
+    @Test
+    void clientsThatConnectWithoutPauseLeaveRoomForAnotherAccount() {
+        StreamLimits limits = limits(1_000_000, 1_000_000, 100);
+        for (int round = 0; round < 1_000; round++) {
+            assertThat(entering(limits, 600)).isLessThan(600);
+
+            // Each of them fails the test if it is rejected.
+            limits.enter(WORKER, "other");
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(50);
+        }
+        assertThat(limits.count()).isBetween(5_400, 5_572);
     }
 
     @Test
@@ -119,14 +132,14 @@ class StreamLimitsTest {
     }
 
     private static RegistryException refusal(StreamLimits limits, PeerAddress peer) {
-        return catchThrowableOfType(RegistryException.class, () -> limits.enter(peer));
+        return catchThrowableOfType(RegistryException.class, () -> limits.enter(peer, ""));
     }
 
     private static int entering(StreamLimits limits, int tries) {
         int entered = 0;
         for (int i = 0; i < tries; i++) {
             try {
-                limits.enter(GATEWAY);
+                limits.enter(GATEWAY, "");
                 entered++;
             } catch (RegistryException refused) {
                 assertThat(refused.retryAfterMs()).isPositive();

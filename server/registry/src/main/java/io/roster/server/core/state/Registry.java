@@ -59,6 +59,7 @@ public final class Registry {
     private final List<ServiceNamesListener> namesListeners = new CopyOnWriteArrayList<>();
     private final Limits limits;
     private final RegistryCounters counters;
+    private final CommandBacklog backlog;
     private final NextChange nextChange = new NextChange();
     private final AtomicLong rejected = new AtomicLong();
     private final SliceDigests ownDigests = new SliceDigests();
@@ -79,6 +80,7 @@ public final class Registry {
     public Registry(List<? extends EventLoop> loops, Limits limits, TrafficSettings traffic, long epoch) {
         this.limits = limits;
         this.counters = new RegistryCounters(RegistryBudgets.of(limits));
+        this.backlog = new CommandBacklog(counters.budgets.heap());
         this.traffic = traffic;
         this.epoch = epoch;
         this.clock = new ServerClock(loops.get(0));
@@ -159,13 +161,28 @@ public final class Registry {
 
     /**
      * Applies a command. Its outcome comes after every reader can see the effect, on the loop that owns the service; if
-     * that loop's mailbox is full, the command is refused at once on the caller's thread (RESOURCE_EXHAUSTED).
+     * there is no room to wait for that loop, it is refused at once on the caller's thread (RESOURCE_EXHAUSTED).
      */
     public <T extends @Nullable Object> void apply(EphemeralCommand<T> command, Ack<T> ack) {
         RegistryShard shard = shardOf(command.service());
         if (shard.loop().inLoop()) {
             shard.apply(command, true, ack);
-        } else if (!shard.loop().offer(() -> shard.apply(command, true, ack))) {
+            return;
+        }
+        Runnable release;
+        try {
+            release = backlog.add(command);
+        } catch (RegistryException full) {
+            rejected.incrementAndGet();
+            ack.done(Outcome.refused(full));
+            return;
+        }
+        boolean isQueued = shard.loop().offer(() -> {
+            release.run();
+            shard.apply(command, true, ack);
+        });
+        if (!isQueued) {
+            release.run();
             ack.done(Outcome.refused(overloaded()));
         }
     }
