@@ -116,6 +116,10 @@ class BudgetsIT {
                 pushUntilRejected(each.start(greedy), each.limit());
             }
 
+            assertThatThrownBy(() -> greedy.client(greedy.connect())
+                            .register("orders", Pressure.instances(0, 20, "m".repeat(10_000))))
+                    .isInstanceOf(Team.RejectedException.class)
+                    .hasMessageContaining("RESOURCE_EXHAUSTED");
             work();
             // The collector needs room, too.
             assertThat(server.liveHeapBytes()).isLessThan(105L << 20);

@@ -5,10 +5,17 @@ package io.roster.it.limits;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
 import io.roster.proto.v1.ConfigSelector;
+import io.roster.proto.v1.ExportConfigsRequest;
+import io.roster.proto.v1.ImportConfigsRequest;
 import io.roster.proto.v1.Instance;
+import io.roster.proto.v1.RehearseRequest;
+import io.roster.proto.v1.SetServiceRequest;
 import io.roster.proto.v1.WaitForPropagationRequest;
 import io.roster.proto.v1.WatchConfigsRequest;
+import io.roster.proto.v1.WatchServicesRequest;
 import io.roster.proto.xds.AggregatedDiscoveryServiceGrpc;
 import io.roster.proto.xds.DiscoveryRequest;
 import java.io.IOException;
@@ -17,6 +24,8 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 
 /** A way in which one team makes the server hold more and more. See {@code BUDGETS.md}. */
 enum Pressure {
@@ -79,6 +88,27 @@ enum Pressure {
         };
     }),
 
+    WATCHES_OF_SERVICE_NAMES("names that clients listen to", team -> {
+        GrpcPort port = team.connect();
+        Team.Client provider = team.client(port);
+        for (String service : names("service", 500)) {
+            provider.register(service, instances(0, 1, ""));
+        }
+        WatchServicesRequest request =
+                WatchServicesRequest.newBuilder().setNamespace(team.name()).build();
+        return i -> team.first(port, "roster.v1.Registry/WatchServices", request);
+    }),
+    HEALTH_WATCHES("bytes of memory", team -> {
+        List<GrpcPort> ports = new ArrayList<>();
+        return i -> {
+            // A connection can have 16.
+            if (i % 16 == 0) {
+                ports.add(team.connect());
+                team.client(ports.get(i / 16));
+            }
+            team.first(ports.get(i / 16), "grpc.health.v1.Health/Watch", Empty.getDefaultInstance());
+        };
+    }),
     NACOS_LISTENERS(
             "names that clients listen to",
             team -> i -> new NacosSession(team).listen(names(i + "x".repeat(200), 500))),
@@ -165,6 +195,40 @@ enum Pressure {
         };
     }),
 
+    DRY_RUNS("calls of operators", team -> {
+        team.client(team.connect()).register("orders", instances(0, 100, ""));
+        RehearseRequest.Builder request = RehearseRequest.newBuilder();
+        request.getSelectorBuilder()
+                .getScopedBuilder()
+                .setIp(address(0))
+                .getScopeBuilder()
+                .setNamespace(team.name());
+        return new Flood(team, "Drains/Rehearse", request.build(), 500);
+    }),
+    EXPORTS(
+            "exports",
+            team -> new Flood(
+                    team,
+                    "Config/Export",
+                    ExportConfigsRequest.newBuilder().setNamespace(team.name()).build(),
+                    30)),
+    IMPORTS("imports that wait", team -> {
+        ByteString.Output archive = ByteString.newOutput();
+        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
+            zip.putNextEntry(new ZipEntry("G/large.json"));
+            zip.write(("[" + "1,".repeat(50_000) + "1]").getBytes(UTF_8));
+        }
+        ImportConfigsRequest.Builder request = ImportConfigsRequest.newBuilder()
+                .setNamespace(team.name())
+                .setArchive(archive.toByteString())
+                .setCheckOnly(true);
+        return new Flood(team, "Config/Import", request.build(), 1_200);
+    }),
+    COMMANDS_OF_THE_LOG("waiting for the disk", team -> {
+        // It sets nothing, so nothing remains.
+        SetServiceRequest.Builder request = SetServiceRequest.newBuilder().setService(team.service("busy"));
+        return new Flood(team, "Operator/SetService", request.build(), 6_000);
+    }),
     CONSOLE_PAGES("open pages", team -> unread(team, "GET /ui/events?service=orders&namespace=" + team.name())),
     UNREAD_RESPONSES(
             "max-unread-bytes",

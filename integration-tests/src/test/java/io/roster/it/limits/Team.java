@@ -142,13 +142,17 @@ final class Team implements AutoCloseable {
     final class Client {
 
         private final GrpcPort.Started stream;
+
+        /** An empty message stands for the end of the stream. */
         private final BlockingQueue<ByteString> received = new LinkedBlockingQueue<>();
+
         private long requests;
 
         private Client(GrpcPort.Started stream) throws Exception {
             this.stream = stream;
             ByteString unusedWelcome = first(stream);
             stream.onNext = received::add;
+            var unusedEnd = stream.end.thenRun(() -> received.add(ByteString.EMPTY));
             onClose(() -> {
                 stream.call.halfClose();
                 var unusedStatus = stream.end.join();
@@ -185,7 +189,10 @@ final class Team implements AutoCloseable {
                     each.setRequestId(++requests).build().toByteString()));
             for (int left = messages.size(); left > 0; ) {
                 ByteString next = received.poll(Timeouts.EVENT.toSeconds(), TimeUnit.SECONDS);
-                ServerMessage message = ServerMessage.parseFrom(Objects.requireNonNull(next, "no reply"));
+                if (Objects.requireNonNull(next, "no reply").isEmpty()) {
+                    throw new RejectedException(stream.end.join().toString());
+                }
+                ServerMessage message = ServerMessage.parseFrom(next);
                 Reply reply = message.getReply();
                 if (message.hasReply() && reply.getCode() != Reply.Code.CODE_OK) {
                     throw new RejectedException(reply.getCode() + " " + reply.getMessage());
