@@ -5,13 +5,14 @@ package io.roster.client.internal.config;
 import io.grpc.Status;
 import io.roster.client.CiphertextPolicy;
 import io.roster.client.ConfigName;
-import io.roster.client.internal.loop.EventLoop;
+import io.roster.client.internal.session.ReopenedStream;
 import io.roster.client.internal.session.Session;
 import io.roster.proto.v1.ConfigEvent;
 import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.Configuration;
 import io.roster.proto.v1.WatchConfigsRequest;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,21 +38,15 @@ final class WatchStream {
 
     private final WatchSettings settings;
     private final Owner owner;
+    private final ReopenedStream calls;
 
     /** Those of the present call, from its first event on. */
     private @Nullable WatchReports reports;
 
-    private @Nullable Runnable cancel;
-
-    /** The number of the present call. Events of earlier ones are ignored. */
-    private int number;
-
-    private int attempt;
-    private EventLoop.@Nullable Timer retry;
-
     WatchStream(WatchSettings settings, Owner owner) {
         this.settings = settings;
         this.owner = owner;
+        this.calls = new ReopenedStream(settings.loop(), settings.backoff());
     }
 
     /**
@@ -61,7 +56,6 @@ final class WatchStream {
      */
     void open(Session session, WatchConfigsRequest.Builder request) {
         end();
-        int opened = number;
         WatchReports next = new WatchReports(settings.loop(), session, request.getSelectors(0), settings.backoff());
         Session.Renewal renewal = session.renewalOfLogin();
         request.setWatchId(next.watchId())
@@ -71,53 +65,47 @@ final class WatchStream {
                 .setIgnoresCiphertext(settings.ciphertext() == CiphertextPolicy.IGNORE)
                 .setHandlesOutdatedLogin(renewal != null)
                 .setClientIp(session.hello().getClientIp());
-        cancel = session.stream(
+        calls.open(
+                session,
                 ConfigGrpc.getWatchMethod(),
                 request.build(),
                 event -> {
-                    if (opened == number) {
-                        reports = next;
-                        attempt = 0;
-                        owner.onEvent(session, event);
-                        if (event.getFailure().getLoginOutdated() && renewal != null && retry == null) {
-                            ConfigName name =
-                                    ConfigMessages.name(event.getFailure().getKey());
-                            reopenWithNewLogin(session, renewal, name, opened, 0);
-                        }
+                    BooleanSupplier isPresent = calls.presence();
+                    reports = next;
+                    if (!calls.isRetrying()) {
+                        calls.resetBackoff();
+                    }
+                    owner.onEvent(session, event);
+                    if (event.getFailure().getLoginOutdated() && renewal != null && !calls.isRetrying()) {
+                        ConfigName name = ConfigMessages.name(event.getFailure().getKey());
+                        reopenWithNewLogin(session, renewal, name, isPresent, true);
                     }
                 },
-                (status, retryAfterMs) -> {
-                    if (opened == number) {
-                        owner.onEnd(session, status, retryAfterMs);
-                    }
-                });
+                (status, retryAfterMs) -> owner.onEnd(session, status, retryAfterMs));
     }
 
     /** The call stays open until the login succeeds, so that operators see a listener that lacks the secret. */
     private void reopenWithNewLogin(
-            Session session, Session.Renewal renewal, ConfigName name, int opened, int failures) {
+            Session session, Session.Renewal renewal, ConfigName name, BooleanSupplier isPresent, boolean isFirst) {
         renewal.attempt(isRenewed -> {
-            if (opened != number) {
+            if (!isPresent.getAsBoolean()) {
                 return;
             }
             if (isRenewed) {
                 owner.open(session);
                 return;
             }
-            if (retry != null && failures == 0) {
+            if (isFirst && calls.isRetrying()) {
                 // Another configuration of the call has needed the same login.
                 return;
             }
-            if (failures == 0) {
+            if (isFirst) {
                 log.warn(
                         "cannot decrypt the new version of {} until the client has logged in again, and that login failed;"
                                 + " its listeners keep the last content. Check the client's credentials",
                         name);
             }
-            retry = settings.loop()
-                    .schedule(
-                            settings.backoff().delayMs(failures),
-                            () -> reopenWithNewLogin(session, renewal, name, opened, failures + 1));
+            calls.retryLater(0, () -> reopenWithNewLogin(session, renewal, name, isPresent, false));
         });
     }
 
@@ -127,17 +115,17 @@ final class WatchStream {
      * @param onResponse gets null if the configuration was removed before this request. The next event reports that
      */
     void get(Session session, ConfigName name, Consumer<@Nullable Configuration> onResponse) {
-        int opened = number;
+        BooleanSupplier isPresent = calls.presence();
         read(
                 session,
                 name,
                 found -> {
-                    if (opened == number) {
+                    if (isPresent.getAsBoolean()) {
                         onResponse.accept(found);
                     }
                 },
                 (status, retryAfterMs) -> {
-                    if (opened == number) {
+                    if (isPresent.getAsBoolean()) {
                         owner.onEnd(session, status, retryAfterMs);
                     }
                 });
@@ -176,35 +164,22 @@ final class WatchStream {
 
     /** @param retryAfterMs the delay that the server asks for, or 0 */
     void reopenLater(Session session, long retryAfterMs) {
-        retry = settings.loop()
-                .schedule(settings.backoff().delayMs(attempt++, retryAfterMs), () -> owner.open(session));
+        calls.retryLater(retryAfterMs, () -> owner.open(session));
     }
 
     /** Ends the present call at once. */
     void end() {
-        number++;
+        calls.mute();
         if (reports != null) {
             reports.end();
             reports = null;
         }
-        cancelRetry();
-        if (cancel != null) {
-            cancel.run();
-            cancel = null;
-        }
+        calls.end();
     }
 
     /** Passes on no more events. The call ends, and the future completes, when the server knows that this is no crash. */
     CompletableFuture<Void> close() {
-        number++;
-        cancelRetry();
+        calls.mute();
         return (reports == null ? CompletableFuture.allOf() : reports.leave()).thenRun(this::end);
-    }
-
-    private void cancelRetry() {
-        if (retry != null) {
-            retry.cancel();
-            retry = null;
-        }
     }
 }

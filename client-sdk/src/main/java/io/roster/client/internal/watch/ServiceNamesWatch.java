@@ -8,6 +8,7 @@ import io.roster.client.ServiceName;
 import io.roster.client.internal.loop.Backoff;
 import io.roster.client.internal.loop.EventLoop;
 import io.roster.client.internal.session.Rejection;
+import io.roster.client.internal.session.ReopenedStream;
 import io.roster.client.internal.session.Session;
 import io.roster.client.internal.session.UnaryCall;
 import io.roster.proto.v1.RegistryGrpc;
@@ -35,9 +36,8 @@ final class ServiceNamesWatch {
         boolean onRejected(Rejection rejection);
     }
 
-    private final EventLoop loop;
     private final WatchedGroup group;
-    private final Backoff backoff;
+    private final ReopenedStream stream;
     private final ServiceNamesMailbox mailbox;
     private final Owner owner;
     private final SortedNames names = new SortedNames();
@@ -45,53 +45,37 @@ final class ServiceNamesWatch {
     /** The names of earlier streams that the present one has not sent. */
     private Set<ServiceName> unconfirmed = new HashSet<>();
 
-    private @Nullable Runnable stream;
-
-    /** The number of the present stream. Responses of earlier ones are ignored. */
-    private int number;
-
-    private int failures;
     private boolean hasWarned;
-    private EventLoop.@Nullable Timer retry;
 
     ServiceNamesWatch(EventLoop loop, WatchedGroup group, Backoff backoff, ServiceNamesMailbox mailbox, Owner owner) {
-        this.loop = loop;
         this.group = group;
-        this.backoff = backoff;
+        this.stream = new ReopenedStream(loop, backoff);
         this.mailbox = mailbox;
         this.owner = owner;
     }
 
     /** Opens a stream on a session; with null, the watch waits for the next one. */
     void continueOn(@Nullable Session session) {
-        endStream();
+        stream.end();
         if (session == null) {
             return;
         }
-        int opened = number;
         names.discardChanges();
         unconfirmed = new HashSet<>(names.list());
-        stream = session.stream(
+        stream.open(
+                session,
                 RegistryGrpc.getWatchServicesMethod(),
                 WatchServicesRequest.newBuilder()
                         .setNamespace(group.namespace())
                         .setGroup(group.name())
                         .build(),
-                response -> {
-                    if (opened == number) {
-                        onResponse(response);
-                    }
-                },
-                (status, retryAfterMs) -> {
-                    if (opened == number) {
-                        onEnd(session, status, retryAfterMs);
-                    }
-                });
+                this::onResponse,
+                (status, retryAfterMs) -> onEnd(session, status, retryAfterMs));
     }
 
     /** Ends the watch; its listener receives no more events. */
     void close() {
-        endStream();
+        stream.end();
         mailbox.close();
     }
 
@@ -108,7 +92,7 @@ final class ServiceNamesWatch {
             unconfirmed = new HashSet<>();
         }
         if (!response.getMore()) {
-            failures = 0;
+            stream.resetBackoff();
             hasWarned = false;
             mailbox.put(names.applyChanges());
             owner.onNames();
@@ -116,9 +100,9 @@ final class ServiceNamesWatch {
     }
 
     private void onEnd(Session session, Status status, long retryAfterMs) {
-        endStream();
+        stream.end();
         // Set first, because the owner may close this watch.
-        retry = loop.schedule(backoff.delayMs(failures++, retryAfterMs), () -> continueOn(session));
+        stream.retryLater(retryAfterMs, () -> continueOn(session));
         if (UnaryCall.isTemporary(status)) {
             return;
         }
@@ -135,18 +119,6 @@ final class ServiceNamesWatch {
         if (!owner.onRejected(new Rejection(rejection, retryAfterMs)) && !hasWarned) {
             hasWarned = true;
             log.warn("{}; trying again", rejection.getMessage());
-        }
-    }
-
-    private void endStream() {
-        number++;
-        if (retry != null) {
-            retry.cancel();
-            retry = null;
-        }
-        if (stream != null) {
-            stream.run();
-            stream = null;
         }
     }
 }
