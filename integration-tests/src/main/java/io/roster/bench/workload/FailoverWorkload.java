@@ -102,19 +102,24 @@ final class FailoverWorkload implements Workload {
 
         /** Each client registers its part of each service. */
         void connect(int instances) {
-            int ofClient = Math.max(1, instances / clientCount / services);
-            List<CompletableFuture<Void>> registered = new ArrayList<>();
+            int ofClient = instances / clientCount / services;
+            if (ofClient == 0 || ofClient > INSTANCES_PER_REQUEST) {
+                throw new BenchException("--instances: " + instances + " (expected: 1 to " + INSTANCES_PER_REQUEST
+                        + " for each client in each service)");
+            }
             for (int i = 0; i < clientCount; i++) {
+                List<CompletableFuture<Void>> registered = new ArrayList<>();
                 RosterClient client = client(server.address());
                 for (int service = 0; service < services; service++) {
                     List<Instance> part = new ArrayList<>();
-                    for (int j = 0; j < Math.min(ofClient, INSTANCES_PER_REQUEST); j++) {
+                    for (int j = 0; j < ofClient; j++) {
                         part.add(Instance.of("10.0." + i % 250 + '.' + (i / 250 + 1), 1 + j));
                     }
                     registered.add(client.registerInstancesAsync(name(service), part));
                 }
+                // A client that is starting polls all threads of the process, so thousands must not start at once.
+                registered.forEach(CompletableFuture::join);
             }
-            registered.forEach(CompletableFuture::join);
             int complete = ofClient * clientCount;
             RosterClient consumer = client(server.forSubscribers());
             for (int service = 0; service < services; service++) {
