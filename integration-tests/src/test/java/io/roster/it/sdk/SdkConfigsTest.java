@@ -119,7 +119,8 @@ class SdkConfigsTest {
 
     @Test
     void aBindingHasTheLastChangeOfANameThatTheClientFollowsAlready() {
-        try (Subscription unused = configs.watch("followed", config -> {})) {
+        Subscription watch = configs.watch("followed", config -> {});
+        try (watch) {
             for (int i = 0; i < 100; i++) {
                 boolean isDeleted = i % 3 == 2;
                 if (isDeleted) {
