@@ -4,6 +4,7 @@ package io.roster.server.core.state;
 
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceName;
+import io.roster.server.core.model.TableSize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,12 +23,16 @@ public final class UnsavedInstances {
     /** Beyond this many changes between two saves, a snapshot costs less. This also bounds the memory if the disk hangs. */
     public static final int MAX_CHANGES = 10_000;
 
+    /** Long names take the room of several changes, because they may outlive their services. */
+    private static final TableSize SIZE = new TableSize(MAX_CHANGES, 150);
+
     /** The changes in one slice of the loop's work, and so in one entry of the journal. */
     private static final int SLICE = 500;
 
     private final RegistryShard shard;
     private final Kind kind;
     private List<Changed> changed = new ArrayList<>();
+    private long changedBytes;
     private boolean isTracking;
     private boolean hasOverflowed;
 
@@ -67,7 +72,9 @@ public final class UnsavedInstances {
         if (!isTracking || hasOverflowed) {
             return;
         }
-        if (kind != Kind.ENDED && changed.size() == MAX_CHANGES) {
+        changedBytes +=
+                SIZE.bytesOf(claim.service().length() + claim.instance().key().length());
+        if (kind != Kind.ENDED && changedBytes > SIZE.maxBytes()) {
             hasOverflowed = true;
             changed.clear();
         } else {
@@ -81,6 +88,7 @@ public final class UnsavedInstances {
         Iterator<Changed> all = changed.iterator();
         boolean isWhole = !hasOverflowed;
         changed = new ArrayList<>();
+        changedBytes = 0;
         hasOverflowed = false;
         isTracking = true;
         passOn(all, journal, () -> done.accept(isWhole));
