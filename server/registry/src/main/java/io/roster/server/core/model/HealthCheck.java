@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {@code http:/healthz;interval=5s;fall=3;rise=2}; {@link #parse} reads it.
  *
  * @param target the path of an HTTP request, the name of a gRPC service (empty: the whole server), or empty
- * @param http what is sent and expected if {@code type} is HTTP or HTTPS
+ * @param http what is sent and expected if {@code type} is HTTP or HTTPS; a gRPC check has only its Host header
  * @param port the port to connect to; 0: that of the instance
  * @param timeoutMs the time within which the instance must answer
  * @param intervalMs the time between two checks
@@ -84,12 +84,23 @@ public record HealthCheck(
      */
     public record Http(String method, Map<String, String> headers, List<StatusRange> statuses) {
 
+        static final String HOST = "Host";
+
         /** A GET request that any status from 200 to 299 answers well. */
         static final Http DEFAULT = new Http("GET", Map.of(), List.of(new StatusRange(200, 299)));
 
         public Http {
             headers = Map.copyOf(headers);
             statuses = List.copyOf(statuses);
+        }
+
+        /** The value of the Host header, whose name may be in any case; null if there is none. */
+        public @Nullable String host() {
+            return headers.entrySet().stream()
+                    .filter(header -> header.getKey().equalsIgnoreCase(HOST))
+                    .map(Map.Entry::getValue)
+                    .findFirst()
+                    .orElse(null);
         }
 
         /** Whether a status is an expected one. */
@@ -237,8 +248,8 @@ public record HealthCheck(
         if (type.isHttp()) {
             append(text, "method", http.method(), Http.DEFAULT.method());
             append(text, "status", join(http.statuses()), join(Http.DEFAULT.statuses()));
-            http.headers().forEach((name, value) -> append(text, "header", name + ':' + value, null));
         }
+        http.headers().forEach((name, value) -> append(text, "header", name + ':' + value, null));
         append(text, "port", port, 0);
         append(text, "timeout", timeoutMs + "ms", DEFAULT_TIMEOUT_MS + "ms");
         append(text, "interval", intervalMs + "ms", DEFAULT_INTERVAL_MS + "ms");

@@ -7,10 +7,11 @@ import io.roster.server.core.model.HealthCheck.Http;
 import io.roster.server.core.model.HealthCheck.StatusRange;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Durations;
+import io.roster.server.text.Host;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,6 +29,9 @@ final class HealthCheckParser {
 
     private static final Pattern PATH = Pattern.compile("/[!-~]*");
 
+    /** A name or an IP address, with or without a port. */
+    private static final Pattern AUTHORITY = Pattern.compile("([\\w.-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?");
+
     private static final long MIN_INTERVAL_MS = 1_000;
     private static final long MAX_INTERVAL_MS = 3_600_000;
     private static final long MIN_TIMEOUT_MS = 10;
@@ -37,7 +41,7 @@ final class HealthCheckParser {
     private static final int MAX_RESULTS = 30;
 
     private final String field;
-    private final Map<String, String> headers = new HashMap<>();
+    private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private HealthCheck.Type type = HealthCheck.Type.NONE;
     private String target = "";
     private String method = Http.DEFAULT.method();
@@ -164,6 +168,10 @@ final class HealthCheckParser {
     }
 
     private void httpOption(String name, String value) {
+        if (type.isGrpc() && name.equals("header")) {
+            authority(value);
+            return;
+        }
         if (!type.isHttp()) {
             throw invalid(name, name + " only with http or https");
         }
@@ -172,6 +180,21 @@ final class HealthCheckParser {
             case "status" -> statuses = statuses(value);
             default -> header(value);
         }
+    }
+
+    /** Reads the only header of a gRPC check. */
+    private void authority(String header) {
+        header(header);
+        String host = headers.get(Http.HOST);
+        if (host == null || headers.size() > 1 || !isAuthority(host)) {
+            throw invalid("header", "with grpc or grpcs, only Host:name or Host:name:port");
+        }
+    }
+
+    private static boolean isAuthority(String text) {
+        Matcher matcher = AUTHORITY.matcher(text);
+        return matcher.matches()
+                && (!text.startsWith("[") || (matcher.group(1).contains(":") && Host.address(matcher.group(1)) != null));
     }
 
     private long duration(String name, String value, long least, long most) {
@@ -271,6 +294,12 @@ final class HealthCheckParser {
                 if (!header.isBlank()) {
                     header(header);
                 }
+            }
+            // Nacos skips a header without a value or with a second colon (Http.getCustomHeaders), so it sends the
+            // registered name in place of such a Host.
+            String host = headers.getOrDefault(Http.HOST, "");
+            if (host.isEmpty() || host.contains(":")) {
+                headers.remove(Http.HOST);
             }
         }
         // As in Nacos, three equal results in a row decide in both directions.
