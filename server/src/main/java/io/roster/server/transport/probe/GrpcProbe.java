@@ -11,35 +11,46 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.roster.server.health.probe.ProbeResult.Outcome;
+import io.roster.server.transport.netty.ConnectFailure;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Calls {@code grpc.health.v1.Health.Check} once, on a connection of its own. */
 final class GrpcProbe implements StreamObserver<HealthCheckResponse> {
 
+    /** EPIPE, as Netty's native transport and the JDK report it. */
+    private static final Pattern BROKEN_PIPE = Pattern.compile("error\\(-32\\)|Broken pipe");
+
     private final Probe probe;
     private final ManagedChannel channel;
+    private final @Nullable ProbeTls tls;
 
-    private GrpcProbe(Probe probe, ManagedChannel channel) {
+    private GrpcProbe(Probe probe, ManagedChannel channel, @Nullable ProbeTls tls) {
         this.probe = probe;
         this.channel = channel;
+        this.tls = tls;
     }
 
     /**
      * Makes the call.
      *
      * @param connections creates the connection
+     * @param tls null for plain text
      */
-    static void start(Probe probe, NettyChannelBuilder connections) {
-        ManagedChannel channel = connections.directExecutor().disableRetry().build();
+    static void start(Probe probe, NettyChannelBuilder connections, @Nullable ProbeTls tls) {
+        NettyChannelBuilder secured = tls == null ? connections.usePlaintext() : connections.sslContext(tls);
+        ManagedChannel channel = secured.directExecutor().disableRetry().build();
         HealthGrpc.newStub(channel)
                 .withDeadlineAfter(probe.remainingMs(), TimeUnit.MILLISECONDS)
                 .check(
                         HealthCheckRequest.newBuilder()
                                 .setService(probe.check().target())
                                 .build(),
-                        new GrpcProbe(probe, channel));
+                        new GrpcProbe(probe, channel, tls));
     }
 
     @Override
@@ -51,15 +62,18 @@ final class GrpcProbe implements StreamObserver<HealthCheckResponse> {
     @Override
     public void onError(Throwable failure) {
         Status status = Status.fromThrowable(failure);
+        if (tls != null) {
+            tls.onFailure(status.getCause());
+            if (isClosedByInstance(status)) {
+                tls.onClosed();
+            }
+        }
         switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> probe.endLate();
             case UNIMPLEMENTED -> probe.end(Outcome.FAILED, "the instance does not implement grpc.health.v1.Health");
             case NOT_FOUND -> probe.end(Outcome.FAILED, "the instance does not know this service");
             case UNAVAILABLE -> {
-                if (status.getCause() instanceof SSLException) {
-                    // Its message may contain what the instance has sent.
-                    probe.end(Outcome.FAILED, "the TLS handshake failed");
-                } else if (status.getCause() instanceof IOException unconnected) {
+                if (status.getCause() instanceof IOException unconnected) {
                     probe.endUnconnected(unconnected);
                 } else {
                     probe.end(Outcome.FAILED, "the instance does not speak gRPC");
@@ -68,6 +82,20 @@ final class GrpcProbe implements StreamObserver<HealthCheckResponse> {
             default -> probe.end(Outcome.FAILED, "gRPC status " + status.getCode());
         }
         channel.shutdownNow();
+    }
+
+    /** Whether the connection was open, and has ended without a response. */
+    private static boolean isClosedByInstance(Status status) {
+        Throwable cause = status.getCause();
+        if (cause == null) {
+            // Only its description tells this status of the transport from one that the instance has sent.
+            return status.getCode() == Status.Code.UNAVAILABLE
+                    && String.valueOf(status.getDescription()).startsWith("Network closed");
+        }
+        return cause instanceof ClosedChannelException
+                || cause instanceof SSLException
+                || ConnectFailure.of(cause) == ConnectFailure.RESET
+                || BROKEN_PIPE.matcher(String.valueOf(cause.getMessage())).find();
     }
 
     @Override

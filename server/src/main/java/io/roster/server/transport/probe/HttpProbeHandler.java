@@ -15,9 +15,11 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.roster.server.core.model.HealthCheck;
 import io.roster.server.health.probe.ProbeResult.Outcome;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one HTTP request. The status of the response is the result; its content is skipped, and redirects are not followed.
@@ -34,10 +36,14 @@ final class HttpProbeHandler extends SimpleChannelInboundHandler<HttpObject> {
     private static final int OK = 200;
 
     private final Probe probe;
+    private final Authority authority;
+    private final @Nullable ProbeTls tls;
     private int contentBytes;
 
-    HttpProbeHandler(Probe probe) {
+    HttpProbeHandler(Probe probe, @Nullable ProbeTls tls) {
         this.probe = probe;
+        this.authority = probe.authority();
+        this.tls = tls;
     }
 
     /** Sends the request on a connection that is open. */
@@ -45,13 +51,8 @@ final class HttpProbeHandler extends SimpleChannelInboundHandler<HttpObject> {
         HealthCheck check = probe.check();
         FullHttpRequest request = new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1, HttpMethod.valueOf(check.http().method()), check.target(), Unpooled.EMPTY_BUFFER);
-        String host = probe.address().getAddress().getHostAddress();
         request.headers()
-                .set(
-                        HttpHeaderNames.HOST,
-                        (host.indexOf(':') < 0 ? host : '[' + host + ']')
-                                + ':'
-                                + probe.address().getPort())
+                .set(HttpHeaderNames.HOST, authority.text())
                 .set(HttpHeaderNames.USER_AGENT, "roster-health-check")
                 .set(HttpHeaderNames.ACCEPT, "*/*")
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
@@ -97,12 +98,27 @@ final class HttpProbeHandler extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (tls != null && event instanceof SslHandshakeCompletionEvent handshake) {
+            tls.onFailure(handshake.cause());
+        }
+        context.fireUserEventTriggered(event);
+    }
+
+    @Override
     public void channelInactive(ChannelHandlerContext context) {
+        if (tls != null) {
+            tls.onClosed();
+        }
         probe.endDropped("the instance closed the connection without a response");
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (tls != null) {
+            tls.onFailure(failure);
+            tls.onClosed();
+        }
         probe.endDropped("the connection failed: " + failure.getClass().getSimpleName());
         context.close();
     }

@@ -72,7 +72,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
         InetAddress address = Host.address(host);
         // A link-local address needs its zone, which the JDK looks up.
         if (address != null && !(address.isLinkLocalAddress() && host.contains("%"))) {
-            connect(new Probe(new InetSocketAddress(address, port), check, closing, done));
+            connect(new Probe(host, new InetSocketAddress(address, port), check, closing, done));
             return;
         }
         try {
@@ -84,7 +84,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
 
     private void resolve(String host, int port, HealthCheck check, Closing closing, Consumer<ProbeResult> done) {
         try {
-            connect(new Probe(new InetSocketAddress(InetAddress.getByName(host), port), check, closing, done));
+            connect(new Probe(host, new InetSocketAddress(InetAddress.getByName(host), port), check, closing, done));
         } catch (UnknownHostException unknown) {
             done.accept(new ProbeResult(Outcome.NO_ANSWER, "the host name cannot be resolved", 0));
         } catch (RuntimeException failure) {
@@ -104,8 +104,8 @@ public final class NetworkProber implements Prober, AutoCloseable {
                 case NONE -> probe.end(Outcome.NOT_RUN, "there is no health check");
                 case TCP -> open(probe, loop, new TcpProbeHandler(probe));
                 case HTTP, HTTPS -> request(probe, loop);
-                case GRPC -> GrpcProbe.start(probe, newChannel(probe, loop).usePlaintext());
-                case GRPCS -> GrpcProbe.start(probe, newChannel(probe, loop).sslContext(tls(HealthCheck.Type.GRPCS)));
+                case GRPC -> GrpcProbe.start(probe, newChannel(probe, loop), null);
+                case GRPCS -> GrpcProbe.start(probe, newChannel(probe, loop), tls(probe));
             }
         } catch (RuntimeException | SSLException failure) {
             probe.end(
@@ -131,7 +131,8 @@ public final class NetworkProber implements Prober, AutoCloseable {
     }
 
     private void request(Probe probe, EventLoopGroup loop) throws SSLException {
-        SslContext tls = probe.check().type() == HealthCheck.Type.HTTPS ? tls(HealthCheck.Type.HTTPS) : null;
+        ProbeTls tls = probe.check().type() == HealthCheck.Type.HTTPS ? tls(probe) : null;
+        HttpProbeHandler handler = new HttpProbeHandler(probe, tls);
         open(probe, loop, new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -142,7 +143,7 @@ public final class NetworkProber implements Prober, AutoCloseable {
                                 .addLast(
                                         new HttpClientCodec(
                                                 MAX_RESPONSE_LINE, MAX_RESPONSE_HEADERS, MAX_RESPONSE_HEADERS),
-                                        new HttpProbeHandler(probe));
+                                        handler);
                     }
                 })
                 .addListener(opened -> {
@@ -164,22 +165,25 @@ public final class NetworkProber implements Prober, AutoCloseable {
 
     private NettyChannelBuilder newChannel(Probe probe, EventLoopGroup loop) {
         return HostResolver.channelTo(probe.address())
+                .overrideAuthority(probe.authority().text())
                 .eventLoopGroup(loop)
                 .channelFactory(loops::newGrpcConnection, InetSocketAddress.class)
                 .withOption(ChannelOption.SO_LINGER, probe.linger());
     }
 
     /** Certificates are not verified: they name services, not the addresses of instances. */
-    private SslContext tls(HealthCheck.Type type) throws SSLException {
+    private ProbeTls tls(Probe probe) throws SSLException {
+        HealthCheck.Type type = probe.check().type();
         SslContext present = tlsByType.get(type);
         if (present == null) {
             present = (type == HealthCheck.Type.GRPCS ? GrpcSslContexts.forClient() : SslContextBuilder.forClient())
+                    .keyManager(new CertificateRequests())
                     .trustManager(InsecureTrustManagerFactory.INSTANCE)
                     .endpointIdentificationAlgorithm(null)
                     .build();
             tlsByType.put(type, present);
         }
-        return present;
+        return new ProbeTls(probe, present);
     }
 
     @Override

@@ -20,6 +20,7 @@ final class Probe {
     /** The system gives a connection up after this time at the earliest. The JDK reports that like a refusal. */
     private static final long SYSTEM_TIMEOUT_MS = 3_000;
 
+    private final String host;
     private final InetSocketAddress address;
     private final HealthCheck check;
     private final Closing closing;
@@ -27,7 +28,12 @@ final class Probe {
     private final AtomicBoolean isDone = new AtomicBoolean();
     private final long startNs = System.nanoTime();
 
-    Probe(InetSocketAddress address, HealthCheck check, Closing closing, Consumer<ProbeResult> done) {
+    /**
+     * @param host the name or IP address that the instance has registered
+     * @param address where the connection goes
+     */
+    Probe(String host, InetSocketAddress address, HealthCheck check, Closing closing, Consumer<ProbeResult> done) {
+        this.host = host;
         this.address = address;
         this.check = check;
         this.closing = closing;
@@ -36,6 +42,10 @@ final class Probe {
 
     InetSocketAddress address() {
         return address;
+    }
+
+    Authority authority() {
+        return Authority.of(host, address.getPort(), check);
     }
 
     HealthCheck check() {

@@ -245,7 +245,7 @@ class NetworkProberTest {
         int plainPort = grpcServer(health, InsecureServerCredentials.create());
         assertThat(probe(plainPort, "grpcs"))
                 .extracting(ProbeResult::outcome, ProbeResult::detail)
-                .containsExactly(Outcome.FAILED, "the TLS handshake failed");
+                .containsExactly(Outcome.FAILED, "the TLS handshake failed: the response is not TLS");
         assertThat(probe(plainPort, "https:/").outcome()).isEqualTo(Outcome.FAILED);
     }
 
