@@ -145,7 +145,7 @@ final class WatchStream {
                 ConfigGrpc.getGetMethod(),
                 ConfigMessages.get(name, settings.labels(), session),
                 GET_TIMEOUT_MS,
-                onResponse::accept,
+                onResponse,
                 (status, retryAfterMs) -> {
                     if (status.getCode() == Status.Code.NOT_FOUND) {
                         onResponse.accept(null);

@@ -43,8 +43,10 @@ record LocalEvidence(Registry registry, Lane lane) {
                 Set.copyOf(request.getProcessesList()),
                 request.hasService() ? StoredMapper.name(request.getService()) : null);
         // The namespaces are those of one configuration's listeners, so usually there is only one.
-        Executor share = lane.ofNamespace(Iterables.getFirst(
-                request.getNamespacesList(), request.getService().getNamespace()));
+        Executor share = lane.ofNamespace(
+                request.getNamespacesCount() > 0
+                        ? request.getNamespaces(0)
+                        : request.getService().getNamespace());
         CompletableFuture<List<ObservedInstance>> deregistered = request.hasDeregisteredSinceMs()
                 ? deregistered(filter, request.getDeregisteredSinceMs(), share)
                 : CompletableFuture.completedFuture(List.of());

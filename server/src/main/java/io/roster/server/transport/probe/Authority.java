@@ -30,9 +30,8 @@ record Authority(String text) {
             return new Authority(header);
         }
         String host = Host.bare(registeredHost);
-        return new Authority((host.contains(":") ? '[' + host + ']' : IDN.toASCII(host, IDN.ALLOW_UNASSIGNED))
-                + ':'
-                + port);
+        return new Authority(
+                (host.contains(":") ? '[' + host + ']' : IDN.toASCII(host, IDN.ALLOW_UNASSIGNED)) + ':' + port);
     }
 
     /** The name for SNI, or none. RFC 6066, section 3, allows no port, no final dot and no IP address. */
@@ -44,7 +43,8 @@ record Authority(String text) {
         try {
             return List.of(new SNIHostName(host.toLowerCase(Locale.ROOT)));
         } catch (IllegalArgumentException noHostName) {
-            // It is an IPv6 address, or has a character such as an underscore, for which a server may end the handshake.
+            // It is an IPv6 address, or has a character such as an underscore, for which a server may end the
+            // handshake.
             return List.of();
         }
     }

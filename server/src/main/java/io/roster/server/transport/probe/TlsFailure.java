@@ -21,7 +21,9 @@ enum TlsFailure {
     UNKNOWN_NAME("the instance does not know the server name (unrecognized_name)", "unrecognized_name"),
     CLIENT_CERTIFICATE("the instance requires a client certificate", "certificate_required", "bad_certificate"),
     VERSION("the instance supports no TLS version of this server", "protocol_version", "unsupported_protocol"),
-    PROTOCOL("the instance does not accept the application protocol (no_application_protocol)", "no_application_protocol"),
+    PROTOCOL(
+            "the instance does not accept the application protocol (no_application_protocol)",
+            "no_application_protocol"),
     CIPHERS("the instance requires stronger ciphers (insufficient_security)", "insufficient_security"),
     DENIED("the instance denied access (access_denied)", "access_denied"),
     REJECTED(

@@ -89,7 +89,12 @@ class InstanceNameTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', localhost:PORT", "A:b|host: shop.test, shop.test", "Host:shop.test:81, localhost:PORT", "Host:, localhost:PORT"})
+    @CsvSource({
+        "'', localhost:PORT",
+        "A:b|host: shop.test, shop.test",
+        "Host:shop.test:81, localhost:PORT",
+        "Host:, localhost:PORT"
+    })
     void aNacosCheckerSendsTheHostThatNacosSends(String headers, String host) throws Exception {
         int port = virtualHost("localhost");
         Map<String, String> checker = Map.of("type", "HTTP", "path", "/", "headers", headers);
@@ -128,7 +133,8 @@ class InstanceNameTest {
     @Test
     void aGrpcServerThatChecksTheAuthorityDecidesByName() throws Exception {
         int port = grpcServer(InsecureServerCredentials.create());
-        assertThat(probe("127.0.0.1", port, "grpc;header=Host:shop.test").outcome()).isEqualTo(Outcome.PASSED);
+        assertThat(probe("127.0.0.1", port, "grpc;header=Host:shop.test").outcome())
+                .isEqualTo(Outcome.PASSED);
         assertThat(probe("127.0.0.1", port, "grpc;header=Host:other.test").detail())
                 .isEqualTo("gRPC status PERMISSION_DENIED");
     }
@@ -140,7 +146,8 @@ class InstanceNameTest {
             parameters.setProtocols(new String[] {protocol});
             parameters.setSNIMatchers(List.of(SNIHostName.createSNIMatcher("shop\\.test")));
         });
-        assertThat(probe("127.0.0.1", port, "https:/;header=Host:shop.test").outcome()).isEqualTo(Outcome.PASSED);
+        assertThat(probe("127.0.0.1", port, "https:/;header=Host:shop.test").outcome())
+                .isEqualTo(Outcome.PASSED);
         for (String type : List.of("https:/", "grpcs")) {
             assertThat(probe("127.0.0.1", port, type + ";header=Host:other.test"))
                     .as(type)

@@ -194,7 +194,8 @@ final class HealthCheckParser {
     private static boolean isAuthority(String text) {
         Matcher matcher = AUTHORITY.matcher(text);
         return matcher.matches()
-                && (!text.startsWith("[") || (matcher.group(1).contains(":") && Host.address(matcher.group(1)) != null));
+                && (!text.startsWith("[")
+                        || (matcher.group(1).contains(":") && Host.address(matcher.group(1)) != null));
     }
 
     private long duration(String name, String value, long least, long most) {

@@ -20,8 +20,6 @@ final class CommandBacklog {
     /** A backlog of this size is charged to nobody, so that clients can replace instances while the heap is full. */
     private static final long UNCHARGED_BYTES = 4 << 20;
 
-    private static final Runnable NOTHING = () -> {};
-
     private final Budget heap;
     private final AtomicLong uncharged = new AtomicLong();
 
@@ -51,7 +49,7 @@ final class CommandBacklog {
             }
             return add(replace.client().principal(), bytes);
         }
-        return NOTHING;
+        return () -> {};
     }
 
     private Runnable add(String account, long bytes) {
