@@ -7,6 +7,7 @@ import io.roster.server.client.CloseReason;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.LargeValue;
 import io.roster.server.core.model.ListConsumer;
+import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.View;
@@ -59,6 +60,7 @@ public final class Outbox {
     private final Fanout fanout;
     private final SubscriptionLimits limits;
     private final Client client;
+    private final boolean isConsumer;
     private final ListConsumer.Dialect dialect;
     private final Encoder encoder;
     private final OutboundStream stream;
@@ -83,6 +85,7 @@ public final class Outbox {
         this.fanout = fanout;
         this.limits = new SubscriptionLimits(maxSubscriptions);
         this.client = client;
+        this.isConsumer = !client.info().app().equals(MigrationMarks.APP);
         this.dialect = CallerLists.dialectOf(client);
         this.encoder = encoder;
         this.stream = stream;
@@ -254,6 +257,11 @@ public final class Outbox {
     /** Finds out from now on by these receipts whether the client uses its lists. */
     public void confirmBy(Receipts newReceipts) {
         receipts = newReceipts;
+    }
+
+    /** False for another site, which subscribes to every service, and calls none. */
+    boolean isConsumer() {
+        return isConsumer;
     }
 
     boolean confirms() {

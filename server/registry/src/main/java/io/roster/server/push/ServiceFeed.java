@@ -35,6 +35,9 @@ final class ServiceFeed {
     /** The number of subscriptions whose clients confirm lists. Any thread may read it. */
     private volatile int confirming;
 
+    /** The number of subscriptions whose clients call the instances. Any thread may read it. */
+    private volatile int consuming;
+
     /** The partial views; null until there is one. Any thread may read the keys. */
     private volatile @Nullable Map<ViewKey, ViewUse> partialViews;
 
@@ -110,7 +113,7 @@ final class ServiceFeed {
     /** Whether a list leaves a subscriber no instance to call. Any thread. */
     boolean isUnavailable(ServiceSnapshot list) {
         Map<ViewKey, ViewUse> views = partialViews;
-        return isUnavailable(list, View.ALL)
+        return (consuming > 0 && isUnavailable(list, View.ALL))
                 || (views != null && views.keySet().stream().anyMatch(key -> isUnavailable(list, key.view())));
     }
 
@@ -158,6 +161,10 @@ final class ServiceFeed {
             // The loop is the only writer.
             int before = confirming;
             confirming = before + more;
+        }
+        if (subscription.outbox().isConsumer()) {
+            int before = consuming;
+            consuming = before + more;
         }
         View view = subscription.view();
         if (view.isAll()) {

@@ -5,13 +5,14 @@ package io.roster.server.migration.source;
 import com.google.common.collect.EvictingQueue;
 import com.google.common.util.concurrent.RateLimiter;
 import io.roster.proto.v1.MoveLoad;
+import io.roster.server.core.model.MigrationMarks;
 import java.util.Queue;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Limits and counts what one server asks of a source. Thread: any. */
 public final class SourceLoad {
     /** The name of the migration among the clients of either side. */
-    public static final String APP = "roster-move";
+    public static final String APP = MigrationMarks.APP;
 
     private static final int REQUESTS_PER_SECOND = 500;
     private static final int WINDOW_S = 10;

@@ -12,6 +12,9 @@ import java.util.Set;
  * Stateless.
  */
 public final class MigrationMarks {
+    /** The name of a migration among the clients of either side. */
+    public static final String APP = "roster-move";
+
     /** Its value says where the instance is registered. A copy is never copied, and never hides a registration of a program. */
     public static final String MARK = "roster.copy";
 
