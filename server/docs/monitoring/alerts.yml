@@ -51,6 +51,15 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.instance }} has nearly used up a budget; roster status names it and its largest user"
+      - alert: RosterStandbySilent
+        expr: roster_problem{kind="standby-silent"} == 1
+        annotations:
+          summary: "{{ $labels.instance }} has lost contact with the other site, so there may be no standby"
+      - alert: RosterStandbyDiffers
+        expr: roster_problem{kind="standby-differs"} == 1
+        for: 5m
+        annotations:
+          summary: "{{ $labels.instance }} differs from the other site; roster status names the difference"
       - alert: RosterCertificateExpiring
         expr: roster_problem{kind="certificate"} == 1
         for: 1m

@@ -16,6 +16,7 @@ export default {
   OLDER_REGISTRATIONS: '；它覆盖了其他客户端的 {0} 个较早注册',
   ADDRESS_REPLACED: '地址规则已将注册的地址 {0} 替换为 {1}',
   LISTED_BY_HOST_NAME: '它以主机名列出，因为多台主机注册了地址 {0}',
+  SITE_SILENT: '它所在的站点没有响应，它可能已停止',
   COPIED_INSTANCE: '它同步自源注册中心 {0}',
   RESERVE: '它是故障转移实例，仅在没有其他健康实例时列出',
   OTHER_VIP: '它的 VIP 地址与以此名称列出的实例不同',

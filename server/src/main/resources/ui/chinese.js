@@ -610,6 +610,9 @@ export const chinese = {
   'Remedy': '处理方法',
   'Old versions are dropped early': '历史版本被提前清除',
   'A budget is nearly used up': '资源配额即将用尽',
+  'The other site is silent': '另一个站点没有响应',
+  'The other site differs': '与另一个站点不一致',
+  'State unknown': '状态未知',
   'The disk is nearly full': '磁盘空间即将用尽',
   'The drain expires when the instance has been gone for {0} s.': '实例下线 {0} 秒后摘除将失效。',
   'Raft snapshots are failing': 'Raft 快照失败',
@@ -683,9 +686,11 @@ export const chinese = {
   'The target inherits it from {0}. After a copy, it has its own version.':
     '目标从 {0} 继承此配置，复制后将不再继承。',
   'The type becomes {0}.': '类型将变为 {0}。',
-  'The value here is deleted, or replaced with the older one.': '本方的值将被删除，或替换为较旧的值。',
+  'The value here is deleted, or replaced with that of the source registry.': '此处的值将被删除，或替换为源注册中心的值。',
   'The user stays in Roster, and is not copied back.': '该用户保留在 Roster 中，不会复制回源注册中心。',
-  'The value is copied back to the side that lost it.': '该值将复制回丢失它的一方。',
+  'The value is copied to the other side.': '该值将复制到另一方。',
+  'each side has its own value': '双方各有不同的值',
+  'the accounts differ': '账号不一致',
   'The value is deleted in the source registry.': '将在源注册中心删除该值。',
   'There are none.': '没有。',
   'There are too many connected services. Some are neither shown nor counted.':

@@ -10,6 +10,7 @@ import { fromServer, language, number, t } from './text.js';
 const kinds = {
   KIND_HEALTHY: [t('Healthy'), 'good'],
   KIND_NOT_REGISTERED: [t('Not registered'), 'bad'],
+  KIND_UNKNOWN: [t('State unknown'), 'bad'],
   KIND_UNHEALTHY: [t('Unhealthy'), 'bad'],
   KIND_DRAINED: [t('Drained'), 'paused'],
   KIND_DISABLED: [t('Disabled'), 'paused'],

@@ -81,6 +81,8 @@ const heldReasons = () => ({
   REASON_OLDER_IN_SOURCE: t('older in the source registry'),
   REASON_DELETED_WHILE_READ_ONLY: t('deleted here while read-only'),
   REASON_DELETED_IN_COPIED_DIRECTORY: t('deleted here before the data directory was copied'),
+  REASON_CONFLICT: t('each side has its own value'),
+  REASON_ACCOUNT_DIFFERS: t('the accounts differ'),
 });
 
 function Held() {
@@ -92,8 +94,8 @@ function Held() {
   };
   const keeping = (row) => (row.codedSubject?.code === 'SOURCE_USERS'
     ? t('The user stays in Roster, and is not copied back.')
-    : t('The value is copied back to the side that lost it.'));
-  const effect = (row) => (row.direction === 'DIRECTION_TO_SOURCE' ? t('The value is deleted in the source registry.') : t('The value here is deleted, or replaced with the older one.'));
+    : t('The value is copied to the other side.'));
+  const effect = (row) => (row.direction === 'DIRECTION_TO_SOURCE' ? t('The value is deleted in the source registry.') : t('The value here is deleted, or replaced with that of the source registry.'));
   if (!held?.changes?.length) return html`<${Failure} error=${error} />`;
   return html`<section class="card"><h2>${t('Held changes')} (${count(held.total)})</h2><${Failure} error=${error} />
     ${held.problem && html`<p class="bad">${fromServer(held.problem, held.codedProblem)}</p>`}
@@ -101,7 +103,7 @@ function Held() {
       truncated=${held.total > held.changes.length} empty="" columns=${[
       [t('Target'), (row) => `${fromServer(row.subject, row.codedSubject)}, ${fromServer(row.part, row.codedPart)}`],
       [t('Reason'), (row) => heldReasons()[row.reason]],
-      [t('Decision'), (row) => html`<${Action} namespace=${null} question=${keeping(row)} run=${resolve(row.id, 'DECISION_KEEP')}>${t('Keep value')}<//>
+      [t('Decision'), (row) => row.reason === 'REASON_ACCOUNT_DIFFERS' ? html`<code>roster migrate held --own ${row.id}</code>` : html`<${Action} namespace=${null} question=${keeping(row)} run=${resolve(row.id, 'DECISION_KEEP')}>${t('Keep value')}<//>
         <${Action} namespace=${null} question=${effect(row)} run=${resolve(row.id, 'DECISION_ACCEPT')}>${t('Accept change')}<//>`],
     ]} /></section>`;
 }

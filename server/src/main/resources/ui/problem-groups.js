@@ -115,6 +115,8 @@ export const memberProblems = {
   KIND_DISK_SPACE: t('The disk is nearly full'),
   KIND_CERTIFICATE: t('A certificate is expiring or invalid'),
   KIND_BUDGET: t('A budget is nearly used up'),
+  KIND_STANDBY_SILENT: t('The other site is silent'),
+  KIND_STANDBY_DIFFERS: t('The other site differs'),
 };
 
 /** @type {(report?: Report) => Row[]} */

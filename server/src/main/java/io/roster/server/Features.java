@@ -64,6 +64,7 @@ final class Features {
 
     private final ServerGroup group;
     private final HealthRoutes health;
+    private final Migration migration;
     private final @Nullable EurekaProtocol eureka;
     private final List<Feature> all = new ArrayList<>();
     private final List<ProtectedService> services = new ArrayList<>();
@@ -116,12 +117,12 @@ final class Features {
                 group.members(),
                 this::problems,
                 base.access().isOn());
-        Migration migration = migration(commands, mainPort);
+        this.migration = migration(commands, mainPort);
         this.eureka = config.eurekaNamespace().isEmpty() ? null : eureka();
         OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems, this::certificates);
 
         add(health);
-        add(operator.calls(this::dnsName, this::whyNotInEureka, migration::covers));
+        add(operator.calls(this::dnsName, this::whyNotInEureka, migration::covers, migration::isOfSilentSite));
         add(operator.metricsRoutes());
         add(operator.dependencies(migration::covers));
         add(operator.overview());
@@ -159,6 +160,7 @@ final class Features {
                         parts.configs.delivery.problems(),
                         parts.members.problems(),
                         parts.budgets.problems(),
+                        migration.problems(),
                         base.node().registry().clock().problems(),
                         base.files().problems(),
                         certificates().stream().flatMap(each -> each.problems(now)),

@@ -53,6 +53,7 @@ import io.roster.server.admin.services.ServiceCalls;
 import io.roster.server.client.PrincipalUsages;
 import io.roster.server.cluster.member.Members;
 import io.roster.server.cluster.member.OtherServers;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.AddressDoctor;
@@ -147,14 +148,15 @@ public final class OperatorFeatures {
     public Feature calls(
             Function<ServiceName, Sentence> dns,
             Function<ServiceName, CompletableFuture<Sentence>> eureka,
-            Predicate<String> isMigrating) {
+            Predicate<String> isMigrating,
+            Predicate<Instance> isOfSilentSite) {
         var callers = new Callers(registry, fanouts, decoder, others, workers);
         var propagation = new PropagationCalls(access, registry, decoder, members, node.propagation());
-        var drains =
-                new DrainCalls(access, registry, decoder, parts.drains, isMigrating, propagation, callers, workers);
+        var drains = new DrainCalls(
+                access, registry, decoder, parts.drains, isMigrating, isOfSilentSite, propagation, callers, workers);
         var results = new CheckResults(node.activeChecks(), decoder, others);
         var addresses = new AddressProblems(registry, node.activeChecks().doctor(), others);
-        var states = new InstanceStates(registry, results, others, workers);
+        var states = new InstanceStates(registry, results, isOfSilentSite, others, workers);
         var explanations = new Explanations(
                 registry, access, fanouts, results, states, addresses, rejections, dns, eureka, workers);
         var health = new HealthCalls(access, decoder, parts.health, explanations, results);

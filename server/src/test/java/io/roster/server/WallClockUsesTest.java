@@ -85,6 +85,8 @@ class WallClockUsesTest {
             "LeaseCalls",
             // A client's timestamp from before the start can only make lists incomplete during the startup grace.
             "EurekaProtocol",
+            // A time of the source from before an upgrade can only make a change be held.
+            "MigrationRunner",
             // A file's time only shows that it has changed.
             "FileWatcher JournalFile");
 

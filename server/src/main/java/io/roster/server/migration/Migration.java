@@ -6,6 +6,7 @@ import com.google.common.net.HostAndPort;
 import io.grpc.ServerServiceDefinition;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MoveQuestion;
+import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.server.admin.api.Feature;
 import io.roster.server.admin.api.NativeDecoder;
@@ -17,6 +18,8 @@ import io.roster.server.cluster.member.Question;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ListeningClients;
 import io.roster.server.core.command.CommandExecutor;
+import io.roster.server.core.model.Instance;
+import io.roster.server.core.model.MigrationMarks;
 import io.roster.server.core.state.Registry;
 import io.roster.server.health.probe.ActiveChecks;
 import io.roster.server.migration.journal.ChangeJournal;
@@ -41,17 +44,21 @@ import io.roster.server.migration.plan.SharedPlan;
 import io.roster.server.migration.roster.RosterSource;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceConnector;
+import io.roster.server.migration.standby.IncomingPairings;
 import io.roster.server.migration.sync.HeldChanges;
 import io.roster.server.migration.sync.MigrationRunner;
 import io.roster.server.migration.sync.Synchronizer;
 import io.roster.server.migration.writelog.LoggedWriter;
 import io.roster.server.migration.writelog.SourceWrites;
 import io.roster.server.migration.writelog.WriteLog;
+import io.roster.server.outcome.Problem;
 import io.roster.server.push.Fanouts;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Permission;
+import io.roster.server.security.principal.Role;
 import io.roster.server.storage.raft.DurableDrains;
 import io.roster.server.storage.raft.Namespaces;
+import io.roster.server.text.Text;
 import io.roster.server.transport.grpc.ProtectedService;
 import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
@@ -63,6 +70,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Migration from a source registry. Its constructor connects the parts. Thread: any. */
@@ -77,6 +85,7 @@ public final class Migration implements Feature {
     private final @Nullable PlanFile file;
     private final Supplier<MigrationRunner> newRunner;
     private final ServerServiceDefinition service;
+    private final IncomingPairings incoming;
 
     /** Created when it is first needed. Written with this object's lock, which also guards the next two fields. */
     private volatile @Nullable MigrationRunner runner;
@@ -112,6 +121,7 @@ public final class Migration implements Feature {
             @Nullable Path directory,
             Supplier<InetSocketAddress> mainPort) {
         this.file = directory == null ? null : new PlanFile(directory.resolve("move.plan"));
+        this.incoming = new IncomingPairings(directory, members.others(), workers, registry::nowMs);
         LocalServices localServices = new LocalServices(registry, executor, journal, access.audit(), drains, checks);
         LocalConfigs localConfigs = new LocalConfigs(configs, secretChecks, journal, access.audit());
         LocalNamespaces localNamespaces = new LocalNamespaces(namespaces, registry, configs, journal, access.audit());
@@ -162,7 +172,16 @@ public final class Migration implements Feature {
                 new SourceChecker(connector, registry, localServices, localConfigs, localNamespaces, access);
         FinishChecker finishChecker = new FinishChecker(selected, registry, localConfigs);
         MigrationOperations operations = new MigrationOperations(
-                this::runner, reader, addresses, connector, checker, finishChecker, registry, members, workers);
+                this::runner,
+                reader,
+                addresses,
+                connector,
+                checker,
+                finishChecker,
+                registry,
+                members,
+                incoming,
+                workers);
         WriteEnabling writeEnabling = new WriteEnabling(this::runner, reader, connector, checker, journal);
         CutOver cutOver = new CutOver(
                 this::runner, reader, selected, addresses, connector, registry, localServices, members, workers);
@@ -175,6 +194,10 @@ public final class Migration implements Feature {
         new WriteLogCalls(methods, access, calls, writes, this::runner, connector, localServices, localConfigs, journal)
                 .addAll();
         new HeldChangeCalls(methods, access, calls, held).addAll();
+        methods.empty(MoveGrpc.getReportPairingMethod(), (report, caller) -> {
+            access.authorizeAll(caller, Role.OPERATE, "ReportPairing");
+            return incoming.onReport(report, Text.host(caller.from()));
+        });
         this.service = methods.service().build();
     }
 
@@ -226,6 +249,25 @@ public final class Migration implements Feature {
         MovePlan plan = current.shared().plan();
         List<String> only = plan.getSource().getNamespacesList();
         return plan.getState() == MoveStatus.State.STATE_RUNNING && (only.isEmpty() || only.contains(namespace));
+    }
+
+    /** Whether an instance is the replica of one at another site, and that site is silent. Does not block. */
+    public boolean isOfSilentSite(Instance instance) {
+        String mark = instance.metadata().get(MigrationMarks.MARK);
+        return mark != null
+                && MigrationMarks.isReserve(instance)
+                && !incoming.isAlive(mark)
+                && synchronizer().noneMatch(running -> running.isAlive(mark));
+    }
+
+    /** The problems of the link to another site. Does not block. */
+    public Stream<Problem> problems() {
+        return Stream.concat(incoming.problems(), synchronizer().flatMap(Synchronizer::problems));
+    }
+
+    private Stream<Synchronizer> synchronizer() {
+        MigrationRunner current = runner;
+        return Stream.ofNullable(current == null ? null : current.synchronizer());
     }
 
     private synchronized MigrationRunner runner() {

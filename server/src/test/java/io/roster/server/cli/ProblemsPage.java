@@ -66,6 +66,7 @@ final class ProblemsPage {
             case LOG_NOT_APPLIED, REPLICA -> "[Recovery](disaster-recovery.md)";
             case MEMBER_LIST, VOTERS -> "[Members](cluster-members.md)";
             case MEMBER_UNREACHABLE, STALE -> "[Cluster failures](cluster-failures.md)";
+            case STANDBY_DIFFERS, STANDBY_SILENT -> "[Standby](multi-datacenter.md#monitor)";
             case QUORUM_LOST -> "[Lost quorum](disaster-recovery.md#recover-from-lost-quorum)";
             case RAFT_SNAPSHOT, REGISTRY_SNAPSHOT -> "[Data directory](data-directory.md)";
             case SECRETS -> "[Missing key](secrets.md#if-a-key-is-missing)";

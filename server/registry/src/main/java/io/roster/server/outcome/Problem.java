@@ -56,7 +56,13 @@ public record Problem(Kind kind, String reason, String remedy) {
                 "renew it, or remove a CA that is no longer used; the server reloads the files by itself"),
         BUDGET(
                 "has nearly used up a budget",
-                "check whether its largest user leaks; otherwise raise the heap or the limit of that budget");
+                "check whether its largest user leaks; otherwise raise the heap or the limit of that budget"),
+        STANDBY_SILENT(
+                "has lost contact with the other site",
+                "repair the site or the link; if the site is gone for good, run roster migrate finish --force"),
+        STANDBY_DIFFERS(
+                "differs from the other site",
+                "run roster migrate status and roster migrate held at the site that has started the pairing");
 
         private final String summary;
         private final String remedy;

@@ -19,6 +19,7 @@ public enum ListingText implements Template {
     LISTED_BY_HOST_NAME("it is listed by its host name, because several hosts have registered the address {0}"),
     COPIED_INSTANCE("it is synchronized from the source registry {0}"),
     RESERVE("it is a failover instance, which is listed only while no other instance is healthy"),
+    SITE_SILENT("its site is silent, so it may have stopped"),
     OTHER_VIP("it has another VIP address than the instances that are listed under this name"),
     EUREKA_COMMA("Eureka clients do not get it, because they would split the name of its service at the comma"),
     EUREKA_SPELLING(

@@ -162,7 +162,8 @@ public final class AccessCalls {
                 }));
     }
 
-    private static ListUserRolesResponse roles(Accounts accounts) {
+    /** The roles as the API returns them. */
+    public static ListUserRolesResponse roles(Accounts accounts) {
         ListUserRolesResponse.Builder response = ListUserRolesResponse.newBuilder();
         for (var role : accounts.roles()) {
             response.addRolesBuilder()
@@ -173,7 +174,8 @@ public final class AccessCalls {
         return response.build();
     }
 
-    private static Principal message(PrincipalView view) {
+    /** An account as the API returns it. */
+    public static Principal message(PrincipalView view) {
         Principal.Builder message = Principal.newBuilder()
                 .setName(view.name())
                 .setKind(Principal.Kind.valueOf("KIND_" + view.kind().name()))

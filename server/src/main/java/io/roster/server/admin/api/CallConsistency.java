@@ -31,6 +31,7 @@ final class CallConsistency {
             "roster.v1.Secrets/ResealValue",
             "roster.v1.Move/ExpectClients",
             "roster.v1.Move/StopSending",
+            "roster.v1.Move/ReportPairing",
             // These repair a cluster, and have checks of their own.
             "roster.v1.Operator/AddMember",
             "roster.v1.Operator/RemoveMember",

@@ -128,8 +128,14 @@ final class Explainer {
             ClaimView newest = own.get(0);
             answer.addAllStates(states.of(newest));
             registration(newest, entry.facts(), own.size() - 1);
-            client(newest);
-            health(newest, Iterables.find(checks, check -> check.getInstance().equals(NativeEncoder.key(key)), null));
+            if (states.isUnknown(newest)) {
+                add(Topic.HEALTH, ListingText.SITE_SILENT.of(), false);
+            } else {
+                client(newest);
+                health(
+                        newest,
+                        Iterables.find(checks, check -> check.getInstance().equals(NativeEncoder.key(key)), null));
+            }
             traffic(entry);
             if (newest.isHeld()) {
                 add(Topic.SELF_PRESERVATION, ListingText.EVICTION_SUSPENDED.of(), false);

@@ -6,6 +6,7 @@ import io.roster.proto.v1.Claim;
 import io.roster.proto.v1.InstanceCheck;
 import io.roster.server.admin.api.ServiceEncoder;
 import io.roster.server.cluster.member.OtherServers;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.ServiceSnapshot;
 import io.roster.server.core.model.Zones;
@@ -16,6 +17,7 @@ import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** Collects the states of instances. The user is authorized already. Thread: any; no method blocks. */
 public final class InstanceStates {
@@ -26,11 +28,18 @@ public final class InstanceStates {
     private final Registry registry;
     private final CheckResults results;
     private final boolean isStandalone;
+    private final Predicate<Instance> isOfSilentSite;
     private final Lane lane;
 
-    public InstanceStates(Registry registry, CheckResults results, OtherServers others, Workers workers) {
+    public InstanceStates(
+            Registry registry,
+            CheckResults results,
+            Predicate<Instance> isOfSilentSite,
+            OtherServers others,
+            Workers workers) {
         this.registry = registry;
         this.results = results;
+        this.isOfSilentSite = isOfSilentSite;
         this.isStandalone = others.equals(OtherServers.NONE);
         this.lane = workers.open(STATES);
     }
@@ -65,6 +74,7 @@ public final class InstanceStates {
                                 registry.snapshot(service),
                                 new StateStarts(
                                         past, isStandalone, registry.histories().wallClockMs()),
+                                isOfSilentSite,
                                 registry.nowMs()),
                         lane);
     }

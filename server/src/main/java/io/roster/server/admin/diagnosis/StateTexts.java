@@ -34,13 +34,20 @@ final class StateTexts {
     private final Map<io.roster.proto.v1.InstanceKey, InstanceCheck> checks = new HashMap<>();
     private final ServiceSnapshot listed;
     private final StateStarts starts;
+    private final Predicate<Instance> isOfSilentSite;
     private final long nowMs;
 
     /** @param nowMs the monotonic clock */
-    StateTexts(List<InstanceCheck> checks, ServiceSnapshot listed, StateStarts starts, long nowMs) {
+    StateTexts(
+            List<InstanceCheck> checks,
+            ServiceSnapshot listed,
+            StateStarts starts,
+            Predicate<Instance> isOfSilentSite,
+            long nowMs) {
         checks.forEach(check -> this.checks.put(check.getInstance(), check));
         this.listed = listed;
         this.starts = starts;
+        this.isOfSilentSite = isOfSilentSite;
         this.nowMs = nowMs;
     }
 
@@ -63,7 +70,9 @@ final class StateTexts {
 
     List<InstanceState> otherThanHealthy(ClaimView claim) {
         List<InstanceState> states = new ArrayList<>();
-        if (!claim.health().isHealthy()) {
+        if (isUnknown(claim)) {
+            states.add(state(Kind.KIND_UNKNOWN, 0, ListingText.SITE_SILENT.of()));
+        } else if (!claim.health().isHealthy()) {
             states.add(state(Kind.KIND_UNHEALTHY, starts.ofHealth(claim, check(claim)), whyUnhealthy(claim)));
         }
         claim.drains().forEach(drain -> states.add(state(Kind.KIND_DRAINED, drain.sinceMs(), whyDrained(drain))));
@@ -76,6 +85,11 @@ final class StateTexts {
             states.add(state(Kind.KIND_SLOW_START, starts.ofSlowStart(claim), ListingText.SHARE_OF_WEIGHT.of(percent)));
         }
         return states;
+    }
+
+    /** Whether nothing recent is known about its client and its health. */
+    boolean isUnknown(ClaimView claim) {
+        return isOfSilentSite.test(claim.registration().instance());
     }
 
     /** An instance without a health check has one without a result. */

@@ -22,6 +22,7 @@ import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.admin.diagnosis.Callers;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.model.Drain;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceFacts;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.ServiceFacts;
@@ -83,6 +84,8 @@ public final class DrainCalls {
     /** Whether a namespace also has consumers in another registry. Does not block. */
     private final Predicate<String> isMigrating;
 
+    private final Predicate<Instance> isOfSilentSite;
+
     private final PropagationCalls propagation;
     private final Callers callers;
     private final DrainEffects impact;
@@ -108,6 +111,7 @@ public final class DrainCalls {
             NativeDecoder decoder,
             DurableDrains drains,
             Predicate<String> isMigrating,
+            Predicate<Instance> isOfSilentSite,
             PropagationCalls propagation,
             Callers callers,
             Workers workers) {
@@ -116,6 +120,7 @@ public final class DrainCalls {
         this.decoder = decoder;
         this.drains = drains;
         this.isMigrating = isMigrating;
+        this.isOfSilentSite = isOfSilentSite;
         this.propagation = propagation;
         this.callers = callers;
         this.impact = new DrainEffects(registry, callers);
@@ -204,7 +209,7 @@ public final class DrainCalls {
     private CompletableFuture<Forecast> findOne(Selection selection) {
         return registry.facts(Objects.requireNonNull(selection.service())).thenApply(facts -> {
             facts.checkNotInherited(Objects.requireNonNull(selection.key()));
-            Forecast one = Forecast.of(selection, facts, nowMs());
+            Forecast one = Forecast.of(selection, facts, isOfSilentSite, nowMs());
             if (one.selected().isEmpty()) {
                 throw RegistryException.notFound(selection + " is not registered");
             } else if (!isOneAddress(one.selected())) {
@@ -236,7 +241,7 @@ public final class DrainCalls {
                         })
                 .join();
         List<Forecast> all = DrainEffects.forEach(services, registry::facts).values().stream()
-                .map(facts -> Forecast.of(selection, facts, nowMs()))
+                .map(facts -> Forecast.of(selection, facts, isOfSilentSite, nowMs()))
                 .filter(each -> !each.selected().isEmpty())
                 .sorted(Comparator.comparing(Forecast::service))
                 .toList();
@@ -400,8 +405,8 @@ public final class DrainCalls {
         Map<ServiceName, ServiceFacts> before = DrainEffects.forEach(drained.keySet(), registry::facts);
         end(caller, selection, drain.isSingle() ? drained : Map.of());
         List<Forecast> all = DrainEffects.forEach(drained.keySet(), registry::facts).values().stream()
-                .map(after ->
-                        new Forecast(Objects.requireNonNull(before.get(after.service())), after, List.of(), nowMs()))
+                .map(after -> new Forecast(
+                        Objects.requireNonNull(before.get(after.service())), after, List.of(), isOfSilentSite, nowMs()))
                 .toList();
         Map<ServiceName, ServiceEffect.Builder> effects = impact.of(all);
         for (Forecast each : all) {

@@ -32,14 +32,23 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a drain does to the lists of one service: their {@link Listing} before and after it. Immutable. */
-record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> selected, long atMs) {
+/**
+ * What a drain does to the lists of one service: their {@link Listing} before and after it. Immutable.
+ *
+ * @param isUnknown whether an instance may have stopped although it is listed, so that it makes up for no loss
+ */
+record Forecast(
+        ServiceFacts before,
+        ServiceFacts after,
+        List<InstanceFacts> selected,
+        Predicate<Instance> isUnknown,
+        long atMs) {
 
     /** The most names in one field of a response, or in an error. */
     static final int MAX_NAMED = 10;
 
-    static Forecast of(Selection selection, ServiceFacts facts, long atMs) {
-        return new Forecast(facts, drained(selection, facts), selection.in(facts), atMs);
+    static Forecast of(Selection selection, ServiceFacts facts, Predicate<Instance> isUnknown, long atMs) {
+        return new Forecast(facts, drained(selection, facts), selection.in(facts), isUnknown, atMs);
     }
 
     private static ServiceFacts drained(Selection selection, ServiceFacts facts) {
@@ -94,8 +103,9 @@ record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> sel
         }
     }
 
-    private static long countUsable(ServiceFacts facts) {
+    private long countUsable(ServiceFacts facts) {
         return facts.instances().stream()
+                .filter(each -> !isUnknown.test(each.instance()))
                 .map(InstanceFacts::effective)
                 .filter(each -> each.isEnabled() && each.isHealthy() && each.weight() > 0)
                 .count();
@@ -209,6 +219,7 @@ record Forecast(ServiceFacts before, ServiceFacts after, List<InstanceFacts> sel
     private Set<InstanceKey> own(ServiceFacts facts, ListConsumer consumer, Listing.Reason... reasons) {
         return Listing.of(facts.withParent(null), consumer, atMs).entries().stream()
                 .filter(each -> List.of(reasons).contains(each.reason()))
+                .filter(each -> !isUnknown.test(each.facts().instance()))
                 .map(each -> each.facts().key())
                 .collect(Collectors.toSet());
     }

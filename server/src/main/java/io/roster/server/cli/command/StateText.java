@@ -52,6 +52,7 @@ record StateText(ZonedDateTime now) {
         return switch (kind) {
             case KIND_HEALTHY -> "Healthy";
             case KIND_NOT_REGISTERED -> "Not registered";
+            case KIND_UNKNOWN -> "State unknown";
             case KIND_UNHEALTHY -> "Unhealthy";
             case KIND_DRAINED -> "Drained";
             case KIND_DISABLED -> "Disabled";

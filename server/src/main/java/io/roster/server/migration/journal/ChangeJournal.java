@@ -427,6 +427,12 @@ public final class ChangeJournal implements LogListener {
         return pending.takeChanged();
     }
 
+    /** The index of the last command that it has seen. Throws as {@link #checkCurrent}. */
+    public synchronized long index() {
+        checkCurrent();
+        return index;
+    }
+
     /** How often this server has lost data during the migration. */
     public synchronized int losses() {
         return losses;

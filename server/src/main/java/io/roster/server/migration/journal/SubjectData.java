@@ -40,6 +40,7 @@ public record SubjectData(
     public static final String MAIN = "";
 
     public static final String SETTINGS = "settings";
+    public static final String PARENT = "parent";
 
     static final SubjectData EMPTY = new SubjectData(null, null, ServiceSettings.DEFAULT, Map.of(), Map.of());
 
@@ -90,6 +91,11 @@ public record SubjectData(
         return instance == null || override == null ? instance : override.applyTo(instance);
     }
 
+    /** The parent of the namespace; null if it has none. */
+    public @Nullable String parent() {
+        return namespace == null || namespace.parent().isEmpty() ? null : namespace.parent();
+    }
+
     public ClusterSettings cluster(String name) {
         return settings.clusters().getOrDefault(name, ClusterSettings.DEFAULT);
     }
@@ -110,6 +116,7 @@ public record SubjectData(
             }
         }
         compare(MAIN, before.namespace, namespace, ValueFields::of).ifPresent(edits::add);
+        compare(PARENT, before.parent(), parent(), ValueFields::ofParent).ifPresent(edits::add);
         compare(SETTINGS, before.settings, settings, ValueFields::of).ifPresent(edits::add);
         for (String name : Sets.union(
                 before.settings.clusters().keySet(), settings.clusters().keySet())) {

@@ -114,6 +114,10 @@ public record ValueFields(boolean isPresent, Map<String, String> values) {
                 .build();
     }
 
+    public static ValueFields ofParent(String parent) {
+        return new Builder().add(NAME, parent, "").build();
+    }
+
     public static ValueFields ofHealth(Instance instance) {
         return new Builder().add(HEALTHY, instance.isHealthy(), true).build();
     }

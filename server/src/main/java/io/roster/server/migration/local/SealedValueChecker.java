@@ -37,7 +37,17 @@ public record SealedValueChecker(LocalConfigs localConfigs, ConfigKey key, Strin
         if (!sealsAllOf(value, here)) {
             throw rejection("the source's version lacks values that are sealed in Roster");
         }
+        checkReadable(value);
+    }
+
+    /** Checks that the members have the keys of a copy. Between two Rosters, no further check is needed. */
+    public void checkReadable(Version value) {
         localConfigs.checkSecretsReadable(key, value);
+    }
+
+    /** Whether a version has a sealed value outside comments. */
+    public boolean isSealed(@Nullable Version version) {
+        return !sealedSettings(version).isEmpty();
     }
 
     /**
@@ -54,11 +64,16 @@ public record SealedValueChecker(LocalConfigs localConfigs, ConfigKey key, Strin
     }
 
     /** The write log saves what a write replaces or deletes. It must not get what has since been sealed here. */
-    public void checkLoggable(@Nullable Version there) {
-        if (there != null
-                && !history()
+    public boolean isLoggable(@Nullable Version there) {
+        return there == null
+                || history()
                         .takeWhile(each -> !each.content().equals(there.content()))
-                        .allMatch(each -> sealsAllOf(there, each))) {
+                        .allMatch(each -> sealsAllOf(there, each));
+    }
+
+    /** Throws unless a version {@linkplain #isLoggable is loggable}. */
+    public void checkLoggable(@Nullable Version there) {
+        if (!isLoggable(there)) {
             throw rejection("the write log would get the plain text of values that were sealed in Roster");
         }
     }

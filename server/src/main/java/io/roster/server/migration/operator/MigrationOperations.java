@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.operator;
 
+import io.roster.proto.cluster.v1.CopyStart;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.proto.v1.FinishMoveRequest;
@@ -19,6 +20,7 @@ import io.roster.server.migration.plan.Findings;
 import io.roster.server.migration.plan.SharedPlan;
 import io.roster.server.migration.source.SourceAddress;
 import io.roster.server.migration.source.SourceConnector;
+import io.roster.server.migration.standby.IncomingPairings;
 import io.roster.server.migration.sync.FinalComparison;
 import io.roster.server.migration.sync.MigrationRunner;
 import io.roster.server.outcome.RegistryException;
@@ -54,6 +56,7 @@ public final class MigrationOperations {
     private final FinishChecker finishChecker;
     private final Registry registry;
     private final Members members;
+    private final IncomingPairings incoming;
 
     public MigrationOperations(
             Supplier<MigrationRunner> runner,
@@ -64,6 +67,7 @@ public final class MigrationOperations {
             FinishChecker finishChecker,
             Registry registry,
             Members members,
+            IncomingPairings incoming,
             Workers workers) {
         this.runner = runner;
         this.reader = reader;
@@ -73,6 +77,7 @@ public final class MigrationOperations {
         this.finishChecker = finishChecker;
         this.registry = registry;
         this.members = members;
+        this.incoming = incoming;
         this.checks = workers.open(CHECKS);
     }
 
@@ -181,21 +186,29 @@ public final class MigrationOperations {
                     .setReadOnly(isReadOnly)
                     .setSinceMs(nowMs())
                     .setOptions(request)
+                    .setCopyStart(CopyStart.getDefaultInstance())
                     .getCheckBuilder()
                     .clearFindings()
                     .addAllFindings(notes)
                     .clearNamespaces();
         });
+        if (request.getReserve()) {
+            incoming.onNewPairing();
+        }
         Blocking.await(runner.get().whenFollowed());
         return status();
     }
 
     public MoveStatus status() {
-        return reader.read();
+        return reader.read().toBuilder().addAllNotes(incoming.notes()).build();
     }
 
     public MoveStatus finish(FinishMoveRequest request) {
         boolean isForced = request.getForce();
+        if (incoming.hasAny() && reader.read().getState() != State.STATE_RUNNING) {
+            Blocking.await(incoming.giveUp(isForced));
+            return MoveStatus.newBuilder().setState(State.STATE_FINISHED).build();
+        }
         if (!FinalComparison.await(shared()) && request.getRequiresComparison() && !isForced) {
             throw RegistryException.aborted("the final comparison is still running; repeat the call");
         }

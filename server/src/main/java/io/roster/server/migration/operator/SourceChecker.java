@@ -198,9 +198,14 @@ public final class SourceChecker {
                         NamespaceSync.digest(ours.get(id)),
                         NamespaceSync.digest(Maps.filterValues(theirs, NamespaceSync::isCreated)
                                 .get(id)));
-                NamespaceSync.missingParent(theirs.get(id), ours.get(id), MigrationText.PARENT_MISSING_HERE)
+                NamespaceSync.missingParent(theirs.get(id), ours.get(id), MigrationText.PARENT_ONLY_WITH_RESERVE)
                         .ifPresent(text -> add(Kind.KIND_DIFFERENCE, subject, text));
-                NamespaceSync.missingParent(ours.get(id), theirs.get(id), MigrationText.PARENT_MISSING_THERE)
+                NamespaceSync.missingParent(
+                                ours.get(id),
+                                theirs.get(id),
+                                isRoster()
+                                        ? MigrationText.PARENT_ONLY_WITH_RESERVE
+                                        : MigrationText.PARENT_MISSING_THERE)
                         .ifPresent(text -> add(Kind.KIND_NOTE, subject, text));
                 Stream.ofNullable(theirs.get(id))
                         .forEach(there -> check(
@@ -447,13 +452,17 @@ public final class SourceChecker {
                 Maps.filterKeys(ours, Predicates.not(unreadable::contains)).forEach((gray, here) -> {
                     if (here.rule() != null && !configs.knows(gray, here.rule())) {
                         add(Kind.KIND_DIFFERENCE, subject, MigrationText.GRAY_UNSUPPORTED.of(gray));
-                    } else if (!keys.contains(key)) {
+                    } else if (!keys.contains(key) && !isRoster()) {
                         check(
                                 subject,
                                 () -> new SealedValueChecker(localConfigs, key, gray).checkCopyThere(here, null));
                     }
                 });
             }
+        }
+
+        private boolean isRoster() {
+            return plan.getSource().getSource().startsWith("roster:");
         }
 
         /** Returns the names of its gray versions that cannot be read. */
@@ -475,10 +484,12 @@ public final class SourceChecker {
                             : MigrationText.PART_OF.of(subject, MigrationText.PART_GRAY.of(gray));
                     counts.setGrayVersions(counts.getGrayVersions() + (gray.isEmpty() ? 0 : 1));
                     check(version, () -> ConfigSync.publication(key, gray, there, ConfigCommand.Condition.NONE));
+                    SealedValueChecker secrets = new SealedValueChecker(localConfigs, key, gray);
                     check(
                             version,
-                            () -> new SealedValueChecker(localConfigs, key, gray)
-                                    .checkCopyHere(there, ConfigSync.served(ours, gray)));
+                            isRoster()
+                                    ? () -> secrets.checkReadable(there)
+                                    : () -> secrets.checkCopyHere(there, ConfigSync.served(ours, gray)));
                     compare(
                             version,
                             MigrationText.PART_CONTENT.of(),

@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.operator;
 
+import com.google.common.collect.Iterables;
 import io.roster.proto.cluster.v1.MoveAnswer;
 import io.roster.proto.cluster.v1.MovePlan;
 import io.roster.proto.cluster.v1.MovePlanOrBuilder;
 import io.roster.proto.cluster.v1.MoveQuestion;
+import io.roster.proto.cluster.v1.OwnValue;
 import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.MoveStatus.State;
@@ -203,6 +205,10 @@ public final class StatusReader {
                             && running != null
                             && running.connection().isUnreachable())
                     .addAllNotes(plan.getCheck().getFindingsList());
+            for (OwnValue own : Iterables.limit(plan.getOwnList(), MAX_NOTED)) {
+                status.addNotes(Findings.of(
+                        MoveFinding.Kind.KIND_NOTE, own.getSubject(), MigrationText.EACH_SIDES_OWN.of(own.getPart())));
+            }
             if (status.getSourceStopped()
                     && running != null
                     && running.connection().connectedMs() == 0) {

@@ -49,6 +49,7 @@ import io.roster.server.core.model.Zones;
 import io.roster.server.migration.source.ClientReader;
 import io.roster.server.migration.source.ConfigReader;
 import io.roster.server.migration.source.ConfigReader.Version;
+import io.roster.server.migration.source.OtherSite;
 import io.roster.server.migration.source.OverrideEdit;
 import io.roster.server.migration.source.Source;
 import io.roster.server.migration.source.SourceAddress;
@@ -389,6 +390,11 @@ public final class RosterSource implements SourceReader, SourceWriter, ClientRea
     @Override
     public ClientReader clients() {
         return this;
+    }
+
+    @Override
+    public OtherSite site() {
+        return new RosterSite(link);
     }
 
     @Override

@@ -96,6 +96,11 @@ public interface SourceReader extends AutoCloseable {
 
     ClientReader clients();
 
+    /** Null unless it is a Roster. */
+    default @Nullable OtherSite site() {
+        return null;
+    }
+
     default ServerReader cluster() {
         return ServerReader.SINGLE;
     }

@@ -47,6 +47,11 @@ public interface SourceWriter {
      */
     void write(ConfigKey key, String gray, @Nullable Version version, @Nullable Version replaced) throws IOException;
 
+    /** The same writer without the write log, for a write that replaces what must not be saved. */
+    default SourceWriter unlogged() {
+        return this;
+    }
+
     /** Asks a client to connect to the main port of another server. */
     void redirect(Remote client, String address) throws IOException;
 }

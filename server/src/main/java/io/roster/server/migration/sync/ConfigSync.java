@@ -114,6 +114,11 @@ public final class ConfigSync extends SyncItem {
         check(registry.limits(), key);
         synchronizer.checkMayMerge();
         ChangeJournal.View view = journal.view(ChangeSubjects.of(key));
+        if (synchronizer.isOwn(subject())) {
+            view.changes().values().forEach(this::settle);
+            return List.of();
+        }
+        boolean isRoster = source.reader().site() != null;
         ConfigEntry entry = view.data().config();
         Map<String, Version> ours = localConfigs.versions(entry);
         Map<String, Version> theirs = configs.read(key);
@@ -135,8 +140,8 @@ public final class ConfigSync extends SyncItem {
             Version here = ours.get(gray);
             Version there = theirs.get(gray);
             if (Steps.isRolloutName(gray)) {
-                // A copy would reach clients that no rollout has chosen or watches.
-                if (here != null || there != null) {
+                // A copy would reach clients that no rollout has chosen or watches. A standby needs none.
+                if ((here != null || there != null) && !synchronizer.isReserve()) {
                     differences.add(MigrationText.ROLLOUT_NOT_COPIED.of(gray));
                 }
                 settle(view.changes().get(gray));
@@ -158,7 +163,9 @@ public final class ConfigSync extends SyncItem {
             Sentence what = gray.isEmpty() ? MigrationText.ITS_CONTENT.of() : MigrationText.PART_GRAY.of(gray);
             SealedValueChecker secrets = new SealedValueChecker(localConfigs, key, gray);
             ValueMerge.Writer<Version> toHere = value -> {
-                if (value != null) {
+                if (value != null && isRoster) {
+                    secrets.checkReadable(value);
+                } else if (value != null) {
                     // A deletion that the source has not got must not make room for its plain text.
                     boolean isDeleted = here == null && change != null;
                     secrets.checkCopyHere(
@@ -166,16 +173,25 @@ public final class ConfigSync extends SyncItem {
                 }
                 writeHere(configs, entry, gray, value);
             };
+            boolean hasSecrets =
+                    isRoster && digest(here) != digest(there) && (secrets.isSealed(here) || secrets.isSealed(there));
             differences.addAll(new ValueMerge<>(this, ValueKind.VERSION, id(gray), what, here, there, change)
                     .winningConflictIf(winsConflict(here, there, existedAtStart(gray, there, change)))
+                    .holdingConflictIf(hasSecrets)
+                    .disputedIf(hasSecrets && precedesCopying(secrets, here, there, change))
                     .guarding(ChangeSubjects.of(key), gray)
                     .judgedBy(difference -> judge(evidence(configs, gray, ours, theirs, change != null), difference))
                     .run(toHere, value -> {
-                        if (value != null) {
-                            secrets.checkCopyThere(value, served(theirs, gray));
+                        if (!isRoster) {
+                            if (value != null) {
+                                secrets.checkCopyThere(value, served(theirs, gray));
+                            }
+                            secrets.checkLoggable(there);
                         }
-                        secrets.checkLoggable(there);
-                        source.writer().write(key, gray, value, there);
+                        // Another Roster rejects a value whose key it lacks, and keeps the replaced one in its history.
+                        SourceWriter writer = source.writer();
+                        (isRoster && !secrets.isLoggable(there) ? writer.unlogged() : writer)
+                                .write(key, gray, value, there);
                         if (value == null && gray.isEmpty()) {
                             keepGrays(source.writer(), configs, Maps.filterKeys(theirs, ours::containsKey));
                         }
@@ -193,6 +209,20 @@ public final class ConfigSync extends SyncItem {
             synchronizer.drop(key, this);
         }
         return differences;
+    }
+
+    /** Whether two versions have differed before sealed values were copied, when operators set them on each side. */
+    private boolean precedesCopying(
+            SealedValueChecker secrets,
+            @Nullable Version here,
+            @Nullable Version there,
+            @Nullable PendingChange change) {
+        if (here == null || there == null) {
+            return false;
+        }
+        return change != null
+                ? synchronizer.precedesCopying(change)
+                : synchronizer.precedesCopying(there.change().atMs()) && !secrets.sealsAllOf(there, here);
     }
 
     /** What the clients of a gray version get on one side. */

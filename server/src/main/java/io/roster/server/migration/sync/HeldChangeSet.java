@@ -80,6 +80,8 @@ final class HeldChangeSet {
             case REASON_OLDER_IN_SOURCE -> MigrationText.OLDER_IN_SOURCE.of();
             case REASON_DELETED_WHILE_READ_ONLY -> MigrationText.DELETED_WHILE_READ_ONLY.of();
             case REASON_DELETED_IN_COPIED_DIRECTORY -> MigrationText.DELETED_IN_COPY.of();
+            case REASON_CONFLICT -> MigrationText.CONFLICTING_VALUES.of();
+            case REASON_ACCOUNT_DIFFERS -> MigrationText.ACCOUNT_DIFFERS.of();
             case REASON_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalArgumentException("a hold without a reason");
         };
         return MigrationText.HELD_CHANGE.of(Sentences.decode(change.getPart(), change.getCodedPart()), reason);

@@ -3,6 +3,7 @@
 package io.roster.server.migration.sync;
 
 import io.roster.proto.cluster.v1.MoveQuestion;
+import io.roster.proto.cluster.v1.OwnValue;
 import io.roster.proto.v1.HeldChange;
 import io.roster.proto.v1.ListHeldChangesRequest;
 import io.roster.proto.v1.ListHeldChangesResponse;
@@ -40,6 +41,9 @@ public final class HeldChanges {
     private static final String LIST = "roster.cluster.v1.ListHeldChanges";
     private static final String RESOLVE = "roster.cluster.v1.ResolveHeldChanges";
     private static final int MAX_CHANGES = 1_000;
+    private static final int MAX_OWN = 10_000;
+    private static final String NOT_HELD =
+            "no such change is held; its value may have changed in one of the registries. Run roster migrate held for the current IDs";
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
     private static final Comparator<HeldChange> ORDER =
             Comparator.comparing(HeldChange::getSubject).thenComparing(HeldChange::getPart);
@@ -85,10 +89,12 @@ public final class HeldChanges {
         Sentence silent = answers.failed().isEmpty() ? Sentence.EMPTY : answers.problemSentence();
         // Two members may report one change.
         Set<String> ids = new HashSet<>();
+        // A member drops these with its next comparison.
+        Set<OwnValue> own = Set.copyOf(shared.plan().getOwnList());
         return response(
                 parts.stream()
                         .flatMap(each -> each.getChangesList().stream())
-                        .filter(change -> ids.add(change.getId()))
+                        .filter(change -> ids.add(change.getId()) && !own.contains(ownValue(change)))
                         .toList(),
                 parts.stream()
                         .mapToInt(each -> each.getTotal() - each.getChangesCount())
@@ -110,6 +116,14 @@ public final class HeldChanges {
             listed.getChangesList().forEach(each -> open.add(each.getId()));
             all.setProblem(listed.getProblem()).setRemaining(listed.getTotal() - listed.getChangesCount());
         }
+        if (request.getDecision() == Decision.DECISION_OWN) {
+            List<HeldChange> chosen = listed.getChangesList().stream()
+                    .filter(each -> open.remove(each.getId()))
+                    .toList();
+            declareOwn(chosen);
+            open.forEach(id -> all.putFailures(id, NOT_HELD));
+            return all.addAllResolved(chosen).build();
+        }
         ResolveHeldChangesRequest question = ResolveHeldChangesRequest.newBuilder()
                 .setDecision(request.getDecision())
                 .addAllIds(open)
@@ -128,17 +142,35 @@ public final class HeldChanges {
         if (!answers.failed().isEmpty() && !open.isEmpty()) {
             all.setProblem(answers.problem());
         } else if (all.getRemaining() == 0 && !request.getAll()) {
-            open.forEach(id -> all.putFailures(
-                    id,
-                    "no such change is held; its value may have changed in one"
-                            + " of the registries. Run roster migrate held for the current IDs"));
+            open.forEach(id -> all.putFailures(id, NOT_HELD));
         }
         return all.build();
     }
 
+    /** It changes only the plan, so the members need not be asked. */
+    private void declareOwn(List<HeldChange> changes) {
+        runner.get().shared().changeLatest(plan -> {
+            if (!plan.getSource().getSource().startsWith("roster:")) {
+                throw RegistryException.precondition(
+                        "a migration from Nacos needs equal values. Use --keep or --accept");
+            } else if (plan.getOwnCount() + changes.size() > MAX_OWN) {
+                throw RegistryException.exhausted("values that are each side's own", MAX_OWN, "pair fewer namespaces");
+            }
+            changes.forEach(each -> plan.addOwn(ownValue(each)));
+        });
+        Blocking.await(runner.get().whenFollowed());
+    }
+
+    private static OwnValue ownValue(HeldChange change) {
+        return OwnValue.newBuilder()
+                .setSubject(change.getSubject())
+                .setPart(change.getPart())
+                .build();
+    }
+
     private static void check(ResolveHeldChangesRequest request) {
-        if (request.getDecision() != Decision.DECISION_KEEP && request.getDecision() != Decision.DECISION_ACCEPT) {
-            throw RegistryException.invalid("decision", request.getDecisionValue(), "keep or accept");
+        if (request.getDecision() == Decision.DECISION_UNSPECIFIED || request.getDecision() == Decision.UNRECOGNIZED) {
+            throw RegistryException.invalid("decision", request.getDecisionValue(), "keep, accept or own");
         } else if (request.getAll() == (request.getIdsCount() > 0) || request.getIdsCount() > MAX_CHANGES) {
             throw RegistryException.invalid("ids", request.getIdsCount(), "1 to " + MAX_CHANGES + ", or none with all");
         }

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Synchronizes the ephemeral instances of one service, and compares the lists that both sides give their clients. */
@@ -63,6 +64,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
     private volatile int countHere;
     private volatile int countThere;
     private volatile boolean hasRejections;
+    private volatile boolean isRejectedThere;
 
     InstanceSync(
             Synchronizer synchronizer,
@@ -148,7 +150,7 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         overrides.copyForArrivals(claims);
         SourceReader.Listing all = synchronizer.syncsOverrides()
                 ? disabled.addTo(now, source.reader(), claims, synchronizer.nowMs(), synchronizer.refreshMs())
-                : now;
+                : withoutOtherPairings(now);
         Map<InstanceKey, String> refusals = new HashMap<>();
         Map<InstanceKey, Instance> theirs = LocalServices.byKey(all.instances().stream()
                 .map(overrides::forReplicaHere)
@@ -194,9 +196,10 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         if (!now.equals(before)) {
             servers.request();
         }
+        isRejectedThere = there.keySet().stream().anyMatch(key -> remote.refusal(key) != null);
         hasRejections = !refusals.isEmpty() || !overrides.refusals().isEmpty();
         List<Sentence> found = new ListDifferences(remote, synchronizer.plan().getReadOnly(), departed())
-                .of(claims, now, copies, refusals);
+                .of(claims, withoutOtherPairings(now), copies, refusals);
         overrides
                 .refusals()
                 .forEach((key, reason) ->
@@ -204,10 +207,29 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
         return found;
     }
 
+    /** The replicas of a lost site stay there until they expire, also after a new site was paired. */
+    private SourceReader.Listing withoutOtherPairings(SourceReader.Listing all) {
+        return !synchronizer.isReserve()
+                ? all
+                : new SourceReader.Listing(
+                        all.instances().stream()
+                                .filter(each -> !MigrationMarks.isCopy(each)
+                                        || !MigrationMarks.isReserve(each)
+                                        || MigrationMarks.isFrom(each, synchronizer.mark()))
+                                .toList(),
+                        all.isProtected());
+    }
+
     /** The lists also differ while clients switch and the source stops, but then it is the source that lacks something. */
     @Override
     boolean lacksData(long nowMs) {
         return super.lacksData(nowMs) && (hasRejections || !isCompared());
+    }
+
+    /** Drains and overrides stay with their site, so the lists may differ. */
+    @Override
+    Stream<Sentence> faultsSince(long sinceMs) {
+        return hasRejections || isRejectedThere || !isCompared() ? super.faultsSince(sinceMs) : Stream.empty();
     }
 
     /** The instances that have left the source, and are still listed here. */

@@ -4,6 +4,7 @@ package io.roster.server.migration.sync;
 
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.SetMultimap;
+import io.roster.proto.cluster.v1.CopyStart;
 import io.roster.proto.cluster.v1.MovableClient;
 import io.roster.proto.cluster.v1.MoveAnswer;
 import io.roster.proto.cluster.v1.MovePlan;
@@ -38,6 +39,7 @@ import io.roster.server.worker.Lane;
 import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -203,13 +205,19 @@ public final class MigrationRunner implements AutoCloseable {
     }
 
     private void everySecond() {
-        lastComparison.ask(MoveQuestion.newBuilder());
+        List<MoveAnswer> answers = lastComparison.ask(MoveQuestion.newBuilder());
         journal.save();
         if (++rounds % SAVED_EVERY == 0) {
             shared.save();
         }
         Synchronizer running = synchronizer;
+        if (running != null && answers.stream().anyMatch(MoveAnswer::getReachesSource)) {
+            running.link().onHeard();
+        }
         Source source = source();
+        if (source != null && source.reader().site() != null && !shared.plan().hasCopyStart()) {
+            markCopyStart();
+        }
         if (running != null
                 && source != null
                 && !shared.times().isOver(shared.plan().getExpectedUntilMs())) {
@@ -222,6 +230,17 @@ public final class MigrationRunner implements AutoCloseable {
                             && running.has(claim.service().namespace()))
                     .toList()
                     .forEach(claim -> handOver(claim, source));
+        }
+    }
+
+    /** Release 0.9 has started the plan, and has copied neither sealed values nor parents. */
+    private void markCopyStart() {
+        CopyStart start = CopyStart.newBuilder()
+                .setIndex(journal.index())
+                .setAtMs(registry.histories().wallClockMs())
+                .build();
+        if (shared.isRunning(shared.plan().getId()) && shared.assignment().mayWrite()) {
+            shared.change(plan -> plan.setCopyStart(plan.hasCopyStart() ? plan.getCopyStart() : start));
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +38,14 @@ public final class NamespaceSync extends SyncItem {
 
     private final Registry registry;
     private final LocalNamespaces localNamespaces;
+    private final ParentMerge parents;
 
     NamespaceSync(
             Synchronizer synchronizer, Registry registry, LocalNamespaces localNamespaces, ChangeJournal journal) {
         super(synchronizer, journal, synchronizer.otherThreads());
         this.registry = registry;
         this.localNamespaces = localNamespaces;
+        this.parents = new ParentMerge(this, localNamespaces);
     }
 
     @Override
@@ -68,13 +71,20 @@ public final class NamespaceSync extends SyncItem {
         }
         Map<String, Namespace> theirs = byId(source.reader().namespaces());
         synchronizer.checkMayMerge();
-        for (String id : Sets.union(theirs.keySet(), localNamespaces.ids())) {
+        Set<String> ids = Sets.union(theirs.keySet(), localNamespaces.ids());
+        parents.retain(ids);
+        for (String id : ids) {
             if (!id.equals(ServiceName.DEFAULT_NAMESPACE) && synchronizer.has(id)) {
                 differences.addAll(merge(source, id, theirs.get(id)));
             }
         }
         for (Namespace here : localNamespaces.created()) {
-            if (synchronizer.has(here.id())) {
+            if (synchronizer.has(here.id()) && synchronizer.isReserve()) {
+                differences.addAll(parents.run(source, here.id(), theirs.get(here.id())));
+            } else if (synchronizer.has(here.id())) {
+                settle(journal.view(ChangeSubjects.ofNamespace(here.id()))
+                        .changes()
+                        .get(SubjectData.PARENT));
                 missingParent(theirs.get(here.id()), here, MigrationText.PARENT_MISSING_HERE)
                         .ifPresent(text -> differences.add(CommonText.DETAIL.of(name(here.id()), text)));
             }
@@ -82,7 +92,7 @@ public final class NamespaceSync extends SyncItem {
         return differences;
     }
 
-    /** Describes a parent that a copy lacks. Parents are not copied, because they widen what users may read. */
+    /** Describes a parent that a copy lacks. A migration copies no parent, because it widens what users may read. */
     public static Optional<Sentence> missingParent(
             @Nullable Namespace original, @Nullable Namespace copy, MigrationText text) {
         return Optional.ofNullable(original)
@@ -121,6 +131,9 @@ public final class NamespaceSync extends SyncItem {
         if (here == null && there == null && synchronizer.plan().getReadOnly()) {
             // Both sides serve it without having created it.
             return List.of();
+        }
+        if (here == null || there == null) {
+            parents.onCreated(id);
         }
         // One that only has services here is in no list.
         Namespace ours = here == null && there == null ? new Namespace(id, id, "") : here;

@@ -258,6 +258,13 @@ public abstract class SyncItem {
                 .map(Map.Entry::getKey);
     }
 
+    /** The differences that have existed since a time, unless two sites may have them on purpose. */
+    Stream<Sentence> faultsSince(long sinceMs) {
+        return differences.entrySet().stream()
+                .filter(each -> each.getValue() <= sinceMs && !each.getKey().equals(WAITING))
+                .map(Map.Entry::getKey);
+    }
+
     /** Whether a difference means that Roster may lack data of the source. */
     boolean lacksData(long nowMs) {
         return !isWaiting(nowMs) && differences(nowMs).findAny().isPresent();

@@ -7,6 +7,8 @@ import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.roster.proto.cluster.v1.ChangeSubject;
 import io.roster.proto.cluster.v1.MovePlan;
+import io.roster.proto.cluster.v1.OwnValue;
+import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.proto.v1.MoveStatus;
 import io.roster.proto.v1.StartMoveRequest;
 import io.roster.server.admin.api.Sentences;
@@ -35,6 +37,7 @@ import io.roster.server.migration.source.SourceConnection;
 import io.roster.server.migration.source.SourceConnector;
 import io.roster.server.migration.source.SourceLoad;
 import io.roster.server.migration.source.SourceReader;
+import io.roster.server.outcome.Problem;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.text.MigrationText;
@@ -69,6 +72,7 @@ public final class Synchronizer implements SourceReader.Listener {
     private static final Logger log = LoggerFactory.getLogger(Synchronizer.class);
 
     private static final long TICK_MS = 200;
+    private static final long LINK_MS = 500;
 
     /** The pause between two searches for new names. */
     private static final long NAMES_MS = 2_000;
@@ -100,8 +104,8 @@ public final class Synchronizer implements SourceReader.Listener {
     /** A server of the source that does not respond must not delay the synchronization. */
     private static final Purpose SERVERS = new Purpose("migration-servers", "comparisons of servers", 3, MAX_WAITING);
 
-    /** Six periodic tasks, of which five may wait for long. Each is queued at most once. */
-    private static final Purpose POLLING = new Purpose("migration-polling", "periodic tasks", 5, 6);
+    /** Seven periodic tasks, of which six may wait for long. Each is queued at most once. */
+    private static final Purpose POLLING = new Purpose("migration-polling", "periodic tasks", 6, 7);
 
     /** How long {@link #close} waits for the running comparisons of each lane, which may be writing a file. */
     private static final long CLOSE_MS = 1_000;
@@ -128,6 +132,8 @@ public final class Synchronizer implements SourceReader.Listener {
     private final Lane timers;
     private final NamespaceSync namespaces;
     private final AccountSync accounts;
+    private final AccountComparison siteAccounts;
+    private final StandbyLink link;
     private final ReplicaOwners clients;
     private final FinalComparison finalComparison = new FinalComparison(this);
     private final AtomicInteger sourceLosses = new AtomicInteger();
@@ -187,6 +193,8 @@ public final class Synchronizer implements SourceReader.Listener {
         this.connection = new SourceConnection(() -> connector.open(plan, load, this), this::nowMs, this::onConnected);
         this.namespaces = new NamespaceSync(this, registry, localNamespaces, journal);
         this.accounts = new AccountSync(this, shared, access, journal);
+        this.siteAccounts = new AccountComparison(this, access, journal);
+        this.link = new StandbyLink(this);
     }
 
     void start() {
@@ -197,6 +205,9 @@ public final class Synchronizer implements SourceReader.Listener {
         repeat(NAMES_MS, this::findNames);
         repeat(TICK_MS, this::findUsedNames);
         repeat(SERVERS_MS, () -> sourceServers().refresh());
+        if (isReserve()) {
+            repeat(LINK_MS, link::poll);
+        }
     }
 
     private void repeat(long pauseMs, Runnable task) {
@@ -213,7 +224,7 @@ public final class Synchronizer implements SourceReader.Listener {
                 services.values().stream().map(each -> each.durable),
                 services.values().stream().map(each -> each.servers),
                 configs.values().stream(),
-                Stream.of(namespaces, accounts));
+                Stream.of(namespaces, accounts, siteAccounts));
     }
 
     private void onConnected() {
@@ -393,7 +404,11 @@ public final class Synchronizer implements SourceReader.Listener {
         boolean hasOtherBridges = !next.getBridgesMap().equals(plan.getBridgesMap())
                 || next.getExpectedUntilMs() != plan.getExpectedUntilMs();
         boolean hasOtherAccess = next.getReadOnly() != plan.getReadOnly();
+        boolean hasOtherOwn = next.getOwnCount() != plan.getOwnCount();
         plan = next;
+        if (hasOtherOwn) {
+            items().filter(item -> !item.holds.all().isEmpty()).forEach(SyncItem::request);
+        }
         if (hasOtherAccess) {
             log.info("the migration is {} now", next.getReadOnly() ? "read-only" : "two-way");
             connection.replace();
@@ -430,6 +445,7 @@ public final class Synchronizer implements SourceReader.Listener {
         configs.values().forEach(report::addConfig);
         report.addDifferences(namespaces);
         report.addDifferences(accounts);
+        report.addDifferences(siteAccounts);
         sourceServers().warnings().forEach(each -> report.addNote(MigrationText.SOURCE_SERVERS.of(), each));
         accounts.notes().forEach(report::addNote);
         UsageRead used = usage;
@@ -484,6 +500,9 @@ public final class Synchronizer implements SourceReader.Listener {
         // Running comparisons are not interrupted, and those that wait return at once.
         Source source = source();
         if (source != null) {
+            if (isFinished && isReserve()) {
+                link.finish(source);
+            }
             services.values()
                     .forEach(item -> urgent.offer(() -> item.flush(source).join()));
         }
@@ -507,6 +526,47 @@ public final class Synchronizer implements SourceReader.Listener {
         connection.close();
         urgent.finish(CLOSE_MS);
         other.finish(CLOSE_MS);
+    }
+
+    StandbyLink link() {
+        return link;
+    }
+
+    /** Whether this is a pairing whose other site has responded lately, and gives its replicas here this mark. */
+    public boolean isAlive(String mark) {
+        return mark.equals(origin) && link.isAlive();
+    }
+
+    /** The problems of a pairing. An operator watches a migration, so that has none. */
+    public Stream<Problem> problems() {
+        return isReserve() ? link.problems() : Stream.empty();
+    }
+
+    /** Whether an operator has declared some part of a subject each side's own. */
+    boolean isOwn(Sentence subject) {
+        String name = subject.shown().text();
+        return plan.getOwnList().stream().anyMatch(own -> own.getSubject().equals(name));
+    }
+
+    /** The same for one part. */
+    boolean isOwn(Sentence subject, Sentence part) {
+        return plan.getOwnCount() > 0
+                && plan.getOwnList()
+                        .contains(OwnValue.newBuilder()
+                                .setSubject(subject.shown().text())
+                                .setPart(part.shown().text())
+                                .build());
+    }
+
+    /** Whether a change here is older than the copying of sealed values and parents. */
+    boolean precedesCopying(PendingChange change) {
+        return !plan.hasCopyStart()
+                || change.getFirstIndex() <= plan.getCopyStart().getIndex();
+    }
+
+    /** The same for the time of a change in the source. */
+    boolean precedesCopying(long atMs) {
+        return !plan.hasCopyStart() || atMs < plan.getCopyStart().getAtMs();
     }
 
     FinalComparison finalComparison() {

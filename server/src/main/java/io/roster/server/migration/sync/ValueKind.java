@@ -39,6 +39,8 @@ public record ValueKind<V>(ToLongFunction<V> digester, Function<V, ValueFields> 
     public static final ValueKind<Namespace> NAMESPACE =
             new ValueKind<>(NamespaceSync::digest, ValueFields::of, ValueKind::namespace);
 
+    static final ValueKind<String> PARENT = new ValueKind<>(SyncedDigests::digest, ValueFields::ofParent, Sides::here);
+
     @FunctionalInterface
     interface Combiner<V> {
         V combine(Sides<V> sides);

@@ -41,6 +41,8 @@ public final class ValueMerge<V> {
     private boolean winsConflict;
     private boolean mayCreate;
     private boolean yields;
+    private boolean holdsConflict;
+    private boolean isDisputed;
     private ChangeEvidence evidence;
     private boolean isEarlier;
     private boolean isHeld;
@@ -74,6 +76,8 @@ public final class ValueMerge<V> {
         this.there = there;
         this.change = change;
         this.evidence = item.observations;
+        // Nobody watches a standby, so no change may be lost there without a decision.
+        this.holdsConflict = item.synchronizer.isReserve();
         // The source may have got an inherited change long ago, and a later one since.
         this.winsConflict = item.synchronizer.prefersOurs()
                 && change != null
@@ -83,6 +87,18 @@ public final class ValueMerge<V> {
     /** Decides in place of the operator's choice if both sides have changed the value. */
     ValueMerge<V> winningConflictIf(boolean condition) {
         winsConflict = condition;
+        return this;
+    }
+
+    /** Also holds the value in a migration, if both sides have changed it since the start. */
+    ValueMerge<V> holdingConflictIf(boolean condition) {
+        holdsConflict |= condition;
+        return this;
+    }
+
+    /** Holds any difference, because each side may have been given its value on purpose. */
+    ValueMerge<V> disputedIf(boolean condition) {
+        isDisputed = condition;
         return this;
     }
 
@@ -115,6 +131,10 @@ public final class ValueMerge<V> {
 
     /** Makes both sides equal, as far as it may. Returns the differences that remain. */
     List<Sentence> run(Writer<V> toHere, Writer<V> toThere) throws IOException {
+        if (item.synchronizer.isOwn(item.subject(), what)) {
+            item.settle(change);
+            return differences;
+        }
         long theirs = kind.digest(there);
         item.observations.onCompared(id);
         if (change != null && !agreed.isSent(id) && kind.isReplacedBy(change, there)) {
@@ -122,6 +142,41 @@ public final class ValueMerge<V> {
             agreed.set(id, theirs);
         }
         SyncedDigests.Step step = agreed.decide(id, kind.digest(here), theirs, item.synchronizer.nowMs());
+        if (step != SyncedDigests.Step.NOTHING
+                && !agreed.isSent(id)
+                && (isDisputed || (holdsConflict && isConflict()))) {
+            hold(Direction.DIRECTION_FROM_SOURCE, Reason.REASON_CONFLICT, toHere, toThere);
+        } else {
+            carryOut(step, toHere, toThere);
+        }
+        if ((step != SyncedDigests.Step.NOTHING && !isHeld) || agreed.isSent(id)) {
+            item.again(ObservedEvidence.CONFIRM_MS);
+        }
+        return differences;
+    }
+
+    /** Whether both sides have changed or deleted the value. The operator has decided about those of the start. */
+    private boolean isConflict() {
+        long common = agreed.get(id);
+        long ours = kind.digest(here);
+        long theirs = kind.digest(there);
+        if (theirs == SyncedDigests.ABSENT && mayCreate) {
+            return false;
+        } else if (change == null) {
+            return common != SyncedDigests.ABSENT
+                    && here != null
+                    && there != null
+                    && ours != common
+                    && theirs != common;
+        } else if (isInitial(change) && common == SyncedDigests.ABSENT) {
+            return false;
+        }
+        // A cluster does not save the common value. But the change shows whether it was made to what the source has.
+        return common == SyncedDigests.ABSENT ? !kind.isReplacedBy(change, there) : ours != common && theirs != common;
+    }
+
+    private void carryOut(SyncedDigests.Step step, Writer<V> toHere, Writer<V> toThere) throws IOException {
+        long theirs = kind.digest(there);
         switch (step) {
             case NOTHING -> {
                 item.observations.onEqual(id, theirs);
@@ -141,10 +196,6 @@ public final class ValueMerge<V> {
                 }
             }
         }
-        if ((step != SyncedDigests.Step.NOTHING && !isHeld) || agreed.isSent(id)) {
-            item.again(ObservedEvidence.CONFIRM_MS);
-        }
-        return differences;
     }
 
     /** Whether the value was here when the operator started the migration. */

@@ -130,6 +130,11 @@ public final class LoggedWriter implements SourceWriter {
     }
 
     @Override
+    public SourceWriter unlogged() {
+        return writer;
+    }
+
+    @Override
     public void redirect(Remote client, String server) throws IOException {
         log.info("redirecting in {}: client {} to {}", address, Text.shown(client.id()), Text.shown(server));
         writer.redirect(client, server);

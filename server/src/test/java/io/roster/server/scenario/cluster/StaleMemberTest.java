@@ -58,7 +58,7 @@ class StaleMemberTest extends Sites {
             // No durable data, or only reads.
             ".*/switches|.*/ops/(log|localCache)|.*/loader/.*|.*/service/names|OPTIONS /",
             ".*/(EndStartupGrace|ResolveHeldRemovals|SetLogLevel|Seal|ResealValue)",
-            ".*/(ExpectClients|StopSending)",
+            ".*/(ExpectClients|StopSending|ReportPairing)",
             // Repairs of the cluster.
             ".*/(AddMember|RemoveMember|ForgetMember|TransferLeader)");
 

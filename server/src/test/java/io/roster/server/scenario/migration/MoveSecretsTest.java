@@ -91,16 +91,12 @@ class MoveSecretsTest extends Sites {
         String second = sealed(key, "changed");
         here.publish("shared", second);
         there.awaitContent("shared", second);
-        there.publish("unsealed", "password=typed\nother-" + first);
-        here.publish("shared", "password=typed");
-
         awaitDifference(here, "is missing", "foreign");
-        awaitDifference(here, "sealed in Roster", "unsealed");
-        awaitDifference(here, "sealed in the source", "shared");
-        assertThat(here.content("unsealed")).isEqualTo(first);
-        assertThat(there.content("shared")).isEqualTo(second);
 
-        there.publish("shared", "password=typed");
+        there.publish("unsealed", "user=shop");
+        here.awaitContent("unsealed", "user=shop");
+        here.publish("shared", "password=typed");
+        there.awaitContent("shared", "password=typed");
         assertThat(forceUndo(here)).singleElement().asString().contains("ciphertext");
         assertThat(there.content("shared")).isEqualTo("password=typed");
     }
@@ -113,7 +109,7 @@ class MoveSecretsTest extends Sites {
         String first = both.formatted(sealed(key, "hunter2"));
         List.of("shortened", "swapped", "rotated").forEach(name -> there.publish(name, first));
         here.check(CheckSourceRequest.newBuilder()
-                .setSource(Api.ROSTER.at(there.port()))
+                .setSource(Api.NACOS_2.at(there.port()))
                 .setPassword(token.secret()));
         here.start(StartMoveRequest.newBuilder());
 
@@ -139,7 +135,7 @@ class MoveSecretsTest extends Sites {
 
         assertThat(here.check(CheckSourceRequest.newBuilder().setSource(Api.ROSTER.at(there.port())))
                         .toString())
-                .contains(missing + "in Roster", missing + "in the source");
+                .contains("its parent public is copied only with --reserve");
         here.move().startMove(StartMoveRequest.getDefaultInstance());
         eventually(
                 () -> assertThat(here.status().getDifferencesList().toString()).contains("feature: " + missing));

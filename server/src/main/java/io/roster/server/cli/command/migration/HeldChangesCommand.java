@@ -22,26 +22,37 @@ import picocli.CommandLine.Option;
 
 /** The command {@code migrate held}. */
 @Command(
-        description = "Lists or resolves the deletions and older values that the migration holds back as possible data "
+        description = "Lists or resolves the deletions, older values and conflicts that are held back as possible data "
                 + "loss. Exits with 1 if the list may be incomplete or a change cannot be resolved.")
 public final class HeldChangesCommand extends ServerCommand {
     @Option(
             names = "--keep",
             paramLabel = "ID",
-            description =
-                    "Copy the value back to the registry that lost it. A user stays in Roster, and is not copied. Takes a listed ID, or all.")
+            description = "Copy the value back to the registry that lost it; in a conflict, this side's value wins. A "
+                    + "user stays in Roster, and is not copied. Takes a listed ID, or all.")
     private @Nullable String keep;
 
     @Option(
             names = "--accept",
             paramLabel = "ID",
-            description = "Delete the value in both registries, or take the older one. Takes a listed ID, or all.")
+            description = "Delete the value in both registries, or take the other side's. Takes a listed ID, or all.")
     private @Nullable String accept;
+
+    @Option(
+            names = "--own",
+            paramLabel = "ID",
+            description =
+                    "Let each of two Rosters keep its own value, and compare it no more. Takes a listed ID, or all.")
+    private @Nullable String own;
 
     @Override
     protected void run(Connection server, PrintWriter out) {
         if (keep != null && accept != null) {
             throw new CommandException("--keep and --accept cannot be used together");
+        } else if (own != null && (keep != null || accept != null)) {
+            throw new CommandException("--own cannot be used together with --keep or --accept");
+        } else if (own != null) {
+            resolve(server, Decision.DECISION_OWN, own, out);
         } else if (keep != null) {
             resolve(server, Decision.DECISION_KEEP, keep, out);
         } else if (accept != null) {
@@ -77,10 +88,7 @@ public final class HeldChangesCommand extends ServerCommand {
             }
         } finally {
             // The earlier calls have had their effect, even if a later one fails.
-            print(
-                    last.toBuilder().clearResolved().addAllResolved(resolved),
-                    table(decision == Decision.DECISION_KEEP ? "KEPT" : "ACCEPTED", resolved),
-                    out);
+            print(last.toBuilder().clearResolved().addAllResolved(resolved), table(heading(decision), resolved), out);
         }
         int left = last.getFailuresCount() + last.getRemaining();
         if (left > 0) {
@@ -94,6 +102,14 @@ public final class HeldChangesCommand extends ServerCommand {
         if (!isJson() && resolved.isEmpty()) {
             invocation.progress("Nothing was resolved, because no change is held.");
         }
+    }
+
+    private static String heading(Decision decision) {
+        return switch (decision) {
+            case DECISION_KEEP -> "KEPT";
+            case DECISION_OWN -> "OWN";
+            default -> "ACCEPTED";
+        };
     }
 
     private static Table table(String first, List<HeldChange> changes) {

@@ -21,6 +21,13 @@ public final class MigrationStatusText {
     private MigrationStatusText() {}
 
     static void print(MoveStatus status, PrintWriter out) {
+        if (status.getState() == MoveStatus.State.STATE_UNSPECIFIED
+                && status.getProblem().isEmpty()
+                && status.getNotesCount() > 0) {
+            // Another site has started a pairing with this one.
+            printFindings(status.getNotesList(), out);
+            return;
+        }
         switch (status.getState()) {
             case STATE_CHECKING -> line(out, "The check of " + status.getSource() + " is running.");
             case STATE_CHECKED -> printCheck(status, out);
