@@ -122,7 +122,7 @@ final class Features {
         OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems, this::certificates);
 
         add(health);
-        add(operator.calls(this::dnsName, this::whyNotInEureka, migration::covers, migration::isOfSilentSite));
+        add(operator.calls(this::dnsName, this::whyNotInEureka, migration::movesClientsOf, migration::isOfSilentSite));
         add(operator.metricsRoutes());
         add(operator.dependencies(migration::covers));
         add(operator.overview());

@@ -194,7 +194,7 @@ public final class Migration implements Feature {
         new WriteLogCalls(methods, access, calls, writes, this::runner, connector, localServices, localConfigs, journal)
                 .addAll();
         new HeldChangeCalls(methods, access, calls, held).addAll();
-        methods.empty(MoveGrpc.getReportPairingMethod(), (report, caller) -> {
+        methods.later(MoveGrpc.getReportPairingMethod(), (report, caller) -> {
             access.authorizeAll(caller, Role.OPERATE, "ReportPairing");
             return incoming.onReport(report, Text.host(caller.from()));
         });
@@ -249,6 +249,12 @@ public final class Migration implements Feature {
         MovePlan plan = current.shared().plan();
         List<String> only = plan.getSource().getNamespacesList();
         return plan.getState() == MoveStatus.State.STATE_RUNNING && (only.isEmpty() || only.contains(namespace));
+    }
+
+    /** The same without a pairing, whose clients stay with their site. */
+    public boolean movesClientsOf(String namespace) {
+        MigrationRunner current = runner;
+        return current != null && !current.shared().plan().getOptions().getReserve() && covers(namespace);
     }
 
     /** Whether an instance is the replica of one at another site, and that site is silent. Does not block. */

@@ -94,12 +94,17 @@ final class RosterConfigs implements ConfigReader {
                     .setGroup(key.group())
                     .setPrefix(true);
             ConfigGrpc.newStub(link.authenticated())
-                    .watch(WatchConfigsRequest.newBuilder().addSelectors(group).build(), link.observer(event -> {
-                        if (event.hasConfig()) {
-                            load.onPush();
-                            listener.onConfig(key(event.getConfig()));
-                        }
-                    }));
+                    .watch(
+                            WatchConfigsRequest.newBuilder()
+                                    .addSelectors(group)
+                                    .setObserver(true)
+                                    .build(),
+                            link.observer(event -> {
+                                if (event.hasConfig()) {
+                                    load.onPush();
+                                    listener.onConfig(key(event.getConfig()));
+                                }
+                            }));
         }
         ConfigHistoryResponse all = versions(key);
         List<Configuration> inForce = Stream.concat(

@@ -18,8 +18,8 @@ import java.util.List;
 record RosterSite(RosterLink link) implements OtherSite {
 
     @Override
-    public void report(ReportPairingRequest report) throws IOException {
-        link.call(MoveGrpc.getReportPairingMethod(), report);
+    public boolean report(ReportPairingRequest report) throws IOException {
+        return !link.call(MoveGrpc.getReportPairingMethod(), report).getFinished();
     }
 
     @Override

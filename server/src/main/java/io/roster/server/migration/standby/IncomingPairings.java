@@ -5,6 +5,7 @@ package io.roster.server.migration.standby;
 import io.roster.proto.cluster.v1.Pairings;
 import io.roster.proto.v1.MoveFinding;
 import io.roster.proto.v1.ReportPairingRequest;
+import io.roster.proto.v1.ReportPairingResponse;
 import io.roster.server.cluster.member.Encoding;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.Question;
@@ -41,7 +42,7 @@ public final class IncomingPairings {
     private static final Logger log = LoggerFactory.getLogger(IncomingPairings.class);
     private static final Purpose WRITES = new Purpose("pairings", "writes of move.pairings", 1, 1);
 
-    /** With the ended ones, which are kept for members that have missed the end. */
+    /** With the ended ones, which are kept for members and sites that have missed the end. */
     private static final int MAX_PAIRINGS = 32;
 
     private static final int MAX_MARK = 64;
@@ -96,7 +97,7 @@ public final class IncomingPairings {
      *
      * @return completes when the members that respond know it
      */
-    public CompletableFuture<?> onReport(ReportPairingRequest report, String host) {
+    public CompletableFuture<ReportPairingResponse> onReport(ReportPairingRequest report, String host) {
         if (report.getMark().isEmpty() || report.getMark().length() > MAX_MARK) {
             throw RegistryException.invalid("mark", report.getMark().length() + " characters", "1 to " + MAX_MARK);
         } else if (report.getDifference().length() > MAX_DIFFERENCE) {
@@ -104,13 +105,19 @@ public final class IncomingPairings {
                     "difference", report.getDifference().length() + " characters", "at most " + MAX_DIFFERENCE);
         }
         synchronized (this) {
-            PairingState former = all.get(report.getMark());
-            if (former == null) {
+            if (!all.containsKey(report.getMark())) {
                 onNewPairing();
             }
-            put(PairingState.of(report, host, former, clockMs.getAsLong()));
+            put(PairingState.of(report, host, clockMs.getAsLong()));
         }
-        return share();
+        return share().thenApply(shared -> ReportPairingResponse.newBuilder()
+                .setFinished(isFinished(report.getMark()))
+                .build());
+    }
+
+    private synchronized boolean isFinished(String mark) {
+        PairingState pairing = all.get(mark);
+        return pairing == null || !pairing.isOpen();
     }
 
     /** A new pairing, started at either site, replaces those with sites that are silent. */
@@ -124,7 +131,7 @@ public final class IncomingPairings {
     }
 
     /**
-     * Ends the pairings with silent sites. A site that reports again is paired again.
+     * Ends the pairings with silent sites. A site that returns learns of it, and stops.
      *
      * @return completes when the members that respond know it
      * @throws RegistryException FAILED_PRECONDITION if no site is silent, or without force

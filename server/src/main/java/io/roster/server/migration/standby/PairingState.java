@@ -23,7 +23,7 @@ public record PairingState(Pairing saved, @Nullable Long heardAtMs, String diffe
     /** The pause between two reports of each member of the other site. */
     public static final long REPORT_MS = 5_000;
 
-    /** Each member reports only its own differences, so one ends when it is not repeated. */
+    /** Each member reports only its own differences, so one ends when the later reports do not repeat it. */
     private static final long DIFFERENCE_MS = 3 * REPORT_MS;
 
     static PairingState of(Pairing sent, long nowMs) {
@@ -38,14 +38,13 @@ public record PairingState(Pairing saved, @Nullable Long heardAtMs, String diffe
                 nowMs - sent.getDifferenceAgeMs());
     }
 
-    /** @param former the state so far; null for a new pairing */
-    static PairingState of(ReportPairingRequest report, String host, @Nullable PairingState former, long nowMs) {
-        Pairing.Builder saved = former == null
-                ? Pairing.newBuilder().setMark(report.getMark()).setHost(host)
-                : former.saved.toBuilder();
-        // A site that was given up has returned.
-        saved.setVersion(saved.getVersion() + saved.getVersion() % 2).setFinished(report.getFinished());
-        return new PairingState(saved.build(), nowMs, report.getDifference(), nowMs);
+    static PairingState of(ReportPairingRequest report, String host, long nowMs) {
+        Pairing saved = Pairing.newBuilder()
+                .setMark(report.getMark())
+                .setHost(host)
+                .setFinished(report.getFinished())
+                .build();
+        return new PairingState(saved, nowMs, report.getDifference(), nowMs);
     }
 
     Pairing message(long nowMs) {
@@ -54,15 +53,14 @@ public record PairingState(Pairing saved, @Nullable Long heardAtMs, String diffe
         return (heardAtMs == null ? message : message.setSilentMs(nowMs - heardAtMs)).build();
     }
 
-    /** The result is the same in any order. */
+    /** Apart from the host, the result is the same in any order. */
     PairingState merge(PairingState other) {
-        Pairing newest = (other.saved.getVersion() > saved.getVersion() ? other : this).saved;
         boolean isHeardLater = heardAtMs == null || (other.heardAtMs != null && other.heardAtMs > heardAtMs);
         boolean differsLater =
                 difference.isEmpty() || (!other.difference.isEmpty() && other.differenceAtMs > differenceAtMs);
         PairingState differing = differsLater ? other : this;
         return new PairingState(
-                newest.toBuilder()
+                saved.toBuilder()
                         .setFinished(saved.getFinished() || other.saved.getFinished())
                         .build(),
                 isHeardLater ? other.heardAtMs : heardAtMs,
@@ -71,7 +69,7 @@ public record PairingState(Pairing saved, @Nullable Long heardAtMs, String diffe
     }
 
     boolean isOpen() {
-        return !saved.getFinished() && saved.getVersion() % 2 == 0;
+        return !saved.getFinished();
     }
 
     boolean isAlive(long nowMs) {
@@ -84,8 +82,7 @@ public record PairingState(Pairing saved, @Nullable Long heardAtMs, String diffe
     }
 
     PairingState givenUp() {
-        return new PairingState(
-                saved.toBuilder().setVersion(saved.getVersion() | 1).build(), heardAtMs, "", 0);
+        return new PairingState(saved.toBuilder().setFinished(true).build(), heardAtMs, "", 0);
     }
 
     Stream<Problem> problems(long startMs, long nowMs) {
@@ -94,6 +91,6 @@ public record PairingState(Pairing saved, @Nullable Long heardAtMs, String diffe
                     "the site at " + saved.getHost() + " has not reported for over a minute");
         }
         return Problem.Kind.STANDBY_DIFFERS.because(
-                isOpen() && nowMs - differenceAtMs < DIFFERENCE_MS ? difference : "");
+                isOpen() && heardAtMs != null && heardAtMs - differenceAtMs < DIFFERENCE_MS ? difference : "");
     }
 }

@@ -157,7 +157,10 @@ public final class ConfigSync extends SyncItem {
                 settle(view.changes().get(gray));
                 continue;
             }
-            PendingChange change = gray.isEmpty() && here == null && hasUnknownVersion
+            boolean isDisputedDeletion = gray.isEmpty()
+                    && synchronizer.isReserve()
+                    && isDeletionAgainstGray(view, ours, theirs, hasUnknownVersion);
+            PendingChange change = gray.isEmpty() && here == null && hasUnknownVersion && !isDisputedDeletion
                     ? null
                     : view.changes().get(gray);
             Sentence what = gray.isEmpty() ? MigrationText.ITS_CONTENT.of() : MigrationText.PART_GRAY.of(gray);
@@ -178,7 +181,7 @@ public final class ConfigSync extends SyncItem {
             differences.addAll(new ValueMerge<>(this, ValueKind.VERSION, id(gray), what, here, there, change)
                     .winningConflictIf(winsConflict(here, there, existedAtStart(gray, there, change)))
                     .holdingConflictIf(hasSecrets)
-                    .disputedIf(hasSecrets && precedesCopying(secrets, here, there, change))
+                    .disputedIf(isDisputedDeletion || (hasSecrets && precedesCopying(secrets, here, there, change)))
                     .guarding(ChangeSubjects.of(key), gray)
                     .judgedBy(difference -> judge(evidence(configs, gray, ours, theirs, change != null), difference))
                     .run(toHere, value -> {
@@ -196,6 +199,11 @@ public final class ConfigSync extends SyncItem {
                             keepGrays(source.writer(), configs, Maps.filterKeys(theirs, ours::containsKey));
                         }
                     }));
+            if (isDisputedDeletion) {
+                // A copy of the gray version would decide the conflict.
+                again(ObservedEvidence.CONFIRM_MS);
+                return differences;
+            }
             boolean isCommon = synchronizer.agreed().get(id(gray)) == digest(there);
             if (there != null && isCommon) {
                 published.put(gray, new Published(digest(there), there.change().atMs()));
@@ -209,6 +217,23 @@ public final class ConfigSync extends SyncItem {
             synchronizer.drop(key, this);
         }
         return differences;
+    }
+
+    /** Whether one side has deleted the configuration, and the other one has changed a gray version meanwhile. */
+    private static boolean isDeletionAgainstGray(
+            ChangeJournal.View view,
+            Map<String, Version> ours,
+            Map<String, Version> theirs,
+            boolean hasUnknownVersion) {
+        boolean hasOwnChange = view.changes().containsKey("");
+        if (ours.isEmpty()) {
+            return hasOwnChange && theirs.containsKey("") && hasUnknownVersion;
+        }
+        return theirs.isEmpty()
+                && ours.containsKey("")
+                && !hasOwnChange
+                && view.changes().keySet().stream()
+                        .anyMatch(gray -> ours.containsKey(gray) && !Steps.isRolloutName(gray));
     }
 
     /** Whether two versions have differed before sealed values were copied, when operators set them on each side. */

@@ -30,7 +30,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Synchronizes the ephemeral instances of one service, and compares the lists that both sides give their clients. */
@@ -228,8 +227,8 @@ final class InstanceSync extends SyncItem implements SnapshotListener {
 
     /** Drains and overrides stay with their site, so the lists may differ. */
     @Override
-    Stream<Sentence> faultsSince(long sinceMs) {
-        return hasRejections || isRejectedThere || !isCompared() ? super.faultsSince(sinceMs) : Stream.empty();
+    boolean differsOnPurpose() {
+        return !hasRejections && !isRejectedThere;
     }
 
     /** The instances that have left the source, and are still listed here. */

@@ -43,7 +43,6 @@ final class StandbyLink {
     /** Why the other site denies the reports; empty if it does not. */
     private volatile String denial = "";
 
-    private @Nullable Source reportedOn;
     private long nextReportMs;
 
     StandbyLink(Synchronizer synchronizer) {
@@ -71,11 +70,29 @@ final class StandbyLink {
                 isStarting
                         ? ""
                         : "the site " + synchronizer.plan().getSource().getSource()
-                                + " has not responded for over a minute: "
+                                + " has been out of reach for over a minute: "
                                 + synchronizer.connection().problem());
     }
 
-    /** Updates the differences. Reports to the other site when that is due, and at once on a new connection. */
+    /**
+     * Reports on a new connection, before anything else uses it. A site that was given up must not write to the other one.
+     *
+     * @throws RegistryException FAILED_PRECONDITION if the pairing has ended there; then the connection is closed
+     */
+    Source admit(Source source) throws IOException {
+        try {
+            if (!report(source, ReportPairingRequest.newBuilder().setDifference(difference))) {
+                throw RegistryException.precondition(
+                        "the other site has ended the pairing. Run roster migrate finish --force here too");
+            }
+            return source;
+        } catch (IOException | RuntimeException failure) {
+            source.close();
+            throw failure;
+        }
+    }
+
+    /** Updates the differences, and reports to the other site when that is due. */
     void poll() {
         Source source = synchronizer.source();
         long nowMs = synchronizer.nowMs();
@@ -83,9 +100,8 @@ final class StandbyLink {
             unhinderedAtMs = nowMs;
         }
         difference = findDifference();
-        if (source != null && synchronizer.mayWrite() && (source != reportedOn || nowMs >= nextReportMs)) {
-            reportedOn = source;
-            report(source, ReportPairingRequest.newBuilder().setDifference(difference));
+        if (source != null && synchronizer.mayWrite() && nowMs >= nextReportMs) {
+            send(source, ReportPairingRequest.newBuilder().setDifference(difference));
             // The other site's audit log has an entry for each denial.
             nextReportMs = nowMs + (denial.isEmpty() ? PairingState.REPORT_MS : PairingState.PROBLEM_MS);
         }
@@ -93,23 +109,34 @@ final class StandbyLink {
 
     /** An operator has ended the pairing. */
     void finish(Source source) {
-        report(source, ReportPairingRequest.newBuilder().setFinished(true));
+        send(source, ReportPairingRequest.newBuilder().setFinished(true));
     }
 
-    private void report(Source source, ReportPairingRequest.Builder report) {
+    private void send(Source source, ReportPairingRequest.Builder report) {
+        try {
+            if (!report(source, report) && !report.getFinished()) {
+                synchronizer.connection().replace();
+            }
+        } catch (IOException unreachable) {
+            log.debug("the other site has not got a report", unreachable);
+        }
+    }
+
+    /** Returns false if the pairing has ended there. */
+    private boolean report(Source source, ReportPairingRequest.Builder report) throws IOException {
         OtherSite site = source.reader().site();
         if (site == null || synchronizer.plan().getReadOnly()) {
-            return;
+            return true;
         }
         try {
-            site.report(report.setMark(synchronizer.mark()).build());
+            boolean isPaired = site.report(report.setMark(synchronizer.mark()).build());
             denial = "";
+            return isPaired;
         } catch (RegistryException rejection) {
             // A site with release 0.9 does not have the call.
             boolean isDenied = rejection.code() == RegistryException.Code.PERMISSION_DENIED;
             denial = isDenied ? "the other site would not notice the loss of this one: " + rejection.text() : "";
-        } catch (IOException unreachable) {
-            log.debug("the other site has not got a report", unreachable);
+            return true;
         }
     }
 

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.migration.sync;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.roster.proto.cluster.v1.PendingChange;
 import io.roster.proto.v1.ResolveHeldChangesRequest.Decision;
 import io.roster.proto.v1.ResolveHeldChangesResponse;
@@ -60,6 +63,9 @@ public abstract class SyncItem {
 
     /** Until then, a difference that the first comparison has found may still be on its way. */
     private volatile long firstUntilMs;
+
+    /** Since when each fault has existed. Unlike the differences, they stay until a complete comparison lacks them. */
+    private volatile Map<Sentence, Long> faults = Map.of();
 
     private volatile long dueMs;
     private volatile boolean isEnded;
@@ -208,16 +214,25 @@ public abstract class SyncItem {
                 observations.end();
                 holds.end();
                 report(found);
+                recordFaults(differsOnPurpose() ? Set.of() : differences.keySet());
                 isCompared = true;
             }
         } catch (IOException | RegistryException failure) {
             isCompared = false;
             report(List.of(Sentences.of(failure)));
+            recordFaults(Sets.union(faults.keySet(), differences.keySet()));
         } catch (RuntimeException failure) {
             log.error("synchronization of {} failed", subject(), failure);
             isCompared = false;
             report(List.of(RegistryException.serverFailed().sentence()));
+            recordFaults(Sets.union(faults.keySet(), differences.keySet()));
         }
+    }
+
+    private void recordFaults(Set<Sentence> present) {
+        Map<Sentence, Long> before = faults;
+        faults = Maps.toMap(
+                Iterables.limit(present, MAX_DIFFERENCES), each -> before.getOrDefault(each, synchronizer.nowMs()));
     }
 
     private void report(List<Sentence> found) {
@@ -258,10 +273,15 @@ public abstract class SyncItem {
                 .map(Map.Entry::getKey);
     }
 
-    /** The differences that have existed since a time, unless two sites may have them on purpose. */
-    Stream<Sentence> faultsSince(long sinceMs) {
-        return differences.entrySet().stream()
-                .filter(each -> each.getValue() <= sinceMs && !each.getKey().equals(WAITING))
+    /** Whether two sites may have the differences of the last complete comparison on purpose. */
+    boolean differsOnPurpose() {
+        return false;
+    }
+
+    /** The other differences that have existed since a time. */
+    final Stream<Sentence> faultsSince(long sinceMs) {
+        return faults.entrySet().stream()
+                .filter(each -> each.getValue() <= sinceMs)
                 .map(Map.Entry::getKey);
     }
 

@@ -190,11 +190,16 @@ public final class Synchronizer implements SourceReader.Listener {
         this.servers = workers.open(SERVERS);
         this.timers = workers.open(POLLING);
         this.clients = localClients.newReplicaOwners(origin, nowMs());
-        this.connection = new SourceConnection(() -> connector.open(plan, load, this), this::nowMs, this::onConnected);
+        this.connection = new SourceConnection(() -> connect(connector), this::nowMs, this::onConnected);
         this.namespaces = new NamespaceSync(this, registry, localNamespaces, journal);
         this.accounts = new AccountSync(this, shared, access, journal);
         this.siteAccounts = new AccountComparison(this, access, journal);
         this.link = new StandbyLink(this);
+    }
+
+    private Source connect(SourceConnector connector) throws IOException {
+        Source source = connector.open(plan, load, this);
+        return isReserve() ? link.admit(source) : source;
     }
 
     void start() {

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.proto.v1.CheckSourceRequest;
 import io.roster.proto.v1.FinishMoveRequest;
+import io.roster.proto.v1.GrayRule;
 import io.roster.proto.v1.HeldChange;
+import io.roster.proto.v1.ListConfigListenersRequest;
 import io.roster.proto.v1.ListHeldChangesRequest;
 import io.roster.proto.v1.ListNamespacesRequest;
 import io.roster.proto.v1.ListSourceWritesRequest;
@@ -113,6 +115,81 @@ class StandbyTest extends Sites {
         b = start("b", "");
         clocks.skip(MINUTE);
         assertThat(b.problems()).isEmpty();
+    }
+
+    @Test
+    void aSiteThatWasGivenUpChangesNothingWhenItReturns() throws IOException {
+        startBoth();
+        b.publish("limits", "7");
+        pair();
+        link.lead(0);
+        awaitProblem(Kind.STANDBY_SILENT, "over a minute");
+        assertThat(roster(b, "migrate", "finish", "--force")).startsWith("0 ");
+        a.delete("limits");
+
+        link.lead(b.port());
+
+        eventually(() ->
+                assertThat(a.problems()).singleElement().asString().contains("the other site has ended the pairing"));
+        assertThat(b.content("limits")).isEqualTo("7");
+        assertThat(b.problems()).isEmpty();
+    }
+
+    @Test
+    void theLinkIsNoListener() throws IOException {
+        startBoth();
+        b.publish("limits", "7");
+        pair();
+        b.publish("limits", "8");
+        a.awaitContent("limits", "8");
+
+        Path canary = Files.writeString(folder.resolve("canary"), "9");
+        assertThat(roster(b, "rollout", "start", "limits", canary.toString(), "--steps", "100%:1s", "--detach"))
+                .startsWith("0 ");
+
+        assertThat(b.configs()
+                        .listListeners(ListConfigListenersRequest.newBuilder()
+                                .setKey(Site.config("limits"))
+                                .build())
+                        .getListenersList())
+                .isEmpty();
+        eventually(() -> assertThat(roster(b, "rollout", "status", "limits")).contains("no client that can take part"));
+        assertThat(contents("limits")).containsOnly("8");
+    }
+
+    @Test
+    void aDeletionAgainstAGrayVersionIsHeldAndItsProblemOutlastsAConnection() throws IOException {
+        startBoth();
+        List.of("deletedAtA", "deletedAtB").forEach(name -> a.publish(name, "old"));
+        pair();
+        link.lead(0);
+        eventually(() -> assertThat(a.status().getProblem()).isNotEmpty());
+        a.delete("deletedAtA");
+        b.delete("deletedAtB");
+        Map.of("deletedAtB", a, "deletedAtA", b)
+                .forEach((name, site) -> site.configs()
+                        .publish(Site.publication(name, "gray")
+                                .setGray("beta")
+                                .setRule(GrayRule.newBuilder().setTag("beta"))
+                                .build()));
+        link.lead(b.port());
+        awaitHeld("deletedAtA", "deletedAtB");
+        awaitProblem(Kind.STANDBY_DIFFERS, "each side has a value of its own");
+
+        link.lead(0);
+        eventually(() -> assertThat(a.status().getProblem()).isNotEmpty());
+        link.lead(b.port());
+        eventually(() -> assertThat(a.status().getDifferencesList()).hasSize(2));
+        assertThat(List.of(a, b))
+                .allSatisfy(site ->
+                        assertThat(site.problems()).extracting(Problem::kind).containsExactly(Kind.STANDBY_DIFFERS));
+
+        resolve(Decision.DECISION_KEEP, "deletedAtA");
+        resolve(Decision.DECISION_KEEP, "deletedAtB");
+        a.awaitEqual();
+        assertThat(contents("deletedAtA")).containsOnly("");
+        assertThat(contents("deletedAtB")).containsOnly("old");
+        assertThat(b.history("deletedAtB").getGraysList()).hasSize(1);
     }
 
     @Test

@@ -209,7 +209,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
 
     /** A caller that has no content yet may get a place in a rollout. */
     private void awaitRollouts() {
-        if (progress.startRevision() != 0) {
+        if (progress.startRevision() != 0 || listener.isObserver()) {
             findNews();
             return;
         }
@@ -312,8 +312,8 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
     }
 
     @Override
-    public ListeningClient describe(ConfigKey key, String md5) {
-        return listener.describe(key);
+    public @Nullable ListeningClient describe(ConfigKey key, String md5) {
+        return listener.isObserver() ? null : listener.describe(key);
     }
 
     @Override

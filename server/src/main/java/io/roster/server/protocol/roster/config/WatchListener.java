@@ -30,11 +30,12 @@ final class WatchListener {
     private final PeerAddress peer;
     private final long openedAtMs;
 
-    /** These three are set before the watch is subscribed. */
+    /** These four are set before the watch is subscribed. */
     private volatile ConfigClient client = new ConfigClient("", "", ClientHosts.of(""), "", Map.of());
 
     private volatile boolean isResumed;
     private volatile long watchId;
+    private volatile boolean isObserver;
 
     /** Whether the caller has announced that it ends the watch on purpose. */
     private boolean isLeaving;
@@ -60,10 +61,16 @@ final class WatchListener {
         client = ConfigDecoder.client(caller, request.getClientIp(), request.getProcess(), request.getLabelsMap());
         isResumed = request.getAfterRevision() != 0;
         watchId = request.getWatchId();
+        isObserver = request.getObserver();
     }
 
     ConfigClient client() {
         return client;
+    }
+
+    /** Whether operators and rollouts do not see it. */
+    boolean isObserver() {
+        return isObserver;
     }
 
     /** 0 if the caller sends no reports. */
@@ -115,7 +122,9 @@ final class WatchListener {
 
     /** Tells the running rollouts how the watch has ended. */
     void onEnd(boolean isCancelled) {
-        versions.keysInRollout().forEach(key -> endings.add(key, ending(isCancelled), () -> describe(key)));
+        if (!isObserver) {
+            versions.keysInRollout().forEach(key -> endings.add(key, ending(isCancelled), () -> describe(key)));
+        }
     }
 
     /** A cancellation alone is not orderly: a proxy also cancels the calls of a client that has crashed. */
