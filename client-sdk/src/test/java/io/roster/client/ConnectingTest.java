@@ -268,6 +268,26 @@ final class ConnectingTest {
     }
 
     @Test
+    void aClientThatIsAskedToEvenOutTheLoadMovesToNoServerWithoutAQuorum() {
+        FakeServer server = network.server("a:1");
+        server.welcome = server.welcome.toBuilder().addServers("b:1").build();
+        RosterClient client = network.client("a:1");
+        FakeServer isolated = network.server("b:1");
+        server.answers = message -> FakeServer.refused(Reply.Code.CODE_UNAVAILABLE, "the client is leaving it");
+        isolated.answers = message -> message.getHello().getNeedsQuorum()
+                ? FakeServer.refused(Reply.Code.CODE_UNAVAILABLE, "")
+                : FakeServer.ok();
+
+        server.stream()
+                .send(ServerMessage.newBuilder()
+                        .setGoAway(GoAway.newBuilder().setReason(GoAway.Reason.REASON_BALANCE)));
+        network.advance(60_000);
+
+        assertThat(isolated.streams).isNotEmpty();
+        assertThat(client.serverStatus().address()).isEqualTo("a:1");
+    }
+
+    @Test
     void aClientLeavesAServerWithoutAQuorumOnlyForOneThatHasIt() {
         FakeServer lost = network.server("a:1");
         lost.welcome = lost.welcome.toBuilder().addServers("b:1").build();

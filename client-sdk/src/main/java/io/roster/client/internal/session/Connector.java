@@ -245,7 +245,7 @@ public final class Connector implements Session.Owner {
             hello.setWasConnected(true).setSession(sessionId).setSessionNumber(++sessionNumber);
         }
         if (current != null) {
-            hello.setLeavingServerId(current.welcome().getServerId()).setNeedsQuorum(mayStay && quorumSearch != null);
+            hello.setLeavingServerId(current.welcome().getServerId()).setNeedsQuorum(mayStay);
         }
         return hello.build();
     }
