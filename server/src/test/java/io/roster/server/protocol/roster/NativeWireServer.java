@@ -126,7 +126,8 @@ final class NativeWireServer implements AutoCloseable {
                                 .calls(
                                         service -> Sentence.EMPTY,
                                         service -> CompletableFuture.completedFuture(Sentence.EMPTY),
-                                        namespace -> false))
+                                        namespace -> false,
+                                        instance -> false))
                 .flatMap(feature -> feature.definitions().stream())
                 .forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
         builder.addStreamTracerFactory(new ServerStreamTracer.Factory() {

@@ -179,7 +179,10 @@ class StandbyTest extends Sites {
         link.lead(0);
         eventually(() -> assertThat(a.status().getProblem()).isNotEmpty());
         link.lead(b.port());
-        eventually(() -> assertThat(a.status().getDifferencesList()).hasSize(2));
+        eventually(() -> assertThat(a.move()
+                        .listHeldChanges(ListHeldChangesRequest.getDefaultInstance())
+                        .getProblem())
+                .isEmpty());
         assertThat(List.of(a, b))
                 .allSatisfy(site ->
                         assertThat(site.problems()).extracting(Problem::kind).containsExactly(Kind.STANDBY_DIFFERS));

@@ -70,7 +70,8 @@ class HttpAccessTest {
             operator.calls(
                             service -> Sentence.EMPTY,
                             service -> CompletableFuture.completedFuture(Sentence.EMPTY),
-                            namespace -> false)
+                            namespace -> false,
+                            instance -> false)
                     .addRoutes(router);
             operator.metricsRoutes().addRoutes(router);
             return router.permissions();
