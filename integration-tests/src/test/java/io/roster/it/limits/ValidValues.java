@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.it.limits;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -93,7 +94,8 @@ final class ValidValues {
             case ENUM -> field.getEnumType().findValueByNumber(1);
             case STRING -> known;
             case INT -> known == null ? null : Integer.valueOf(known);
-            case LONG -> known == null ? null : Long.valueOf(known);
+            // The known value of a map is a string, but a map may have numbers.
+            case LONG -> known == null ? null : Longs.tryParse(known);
             case BOOLEAN -> known == null ? null : Boolean.valueOf(known);
             default -> null;
         };
