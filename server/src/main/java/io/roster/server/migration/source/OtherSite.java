@@ -10,7 +10,7 @@ import java.util.List;
 /** What a migration can do only with another Roster. Threads and errors are as in {@link SourceReader}. */
 public interface OtherSite {
 
-    /** Tells it that this site is alive, and what differs. Returns whether the pairing still exists there. */
+    /** Sends this site's heartbeat and differences. Returns whether the other site still has the pairing. */
     boolean report(ReportPairingRequest report) throws IOException;
 
     /** Sets the parent of a namespace or, with an empty string, removes it. The write log does not record that. */

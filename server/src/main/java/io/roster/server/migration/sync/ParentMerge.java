@@ -23,8 +23,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the parents of namespaces between two sites. A parent widens what users may read, so a difference that nobody
- * was seen to make is held. Guarded by its item.
+ * Copies the parents of namespaces between two sites. A parent widens what users may read, so a difference without a
+ * known change is held. Guarded by its item.
  */
 final class ParentMerge {
     private final SyncItem item;

@@ -76,7 +76,7 @@ public final class ValueMerge<V> {
         this.there = there;
         this.change = change;
         this.evidence = item.observations;
-        // Nobody watches a standby, so no change may be lost there without a decision.
+        // A standby runs unattended, so an operator must decide each conflict.
         this.holdsConflict = item.synchronizer.isReserve();
         // The source may have got an inherited change long ago, and a later one since.
         this.winsConflict = item.synchronizer.prefersOurs()

@@ -88,7 +88,7 @@ final class GrpcProbe implements StreamObserver<HealthCheckResponse> {
     private static boolean isClosedByInstance(Status status) {
         Throwable cause = status.getCause();
         if (cause == null) {
-            // Only its description tells this status of the transport from one that the instance has sent.
+            // A closed connection has the same code as an error of the instance, so the description decides.
             return status.getCode() == Status.Code.UNAVAILABLE
                     && String.valueOf(status.getDescription()).startsWith("Network closed");
         }

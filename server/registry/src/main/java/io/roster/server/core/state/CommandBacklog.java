@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * one loop applies them. Other commands are small, and only their number is limited. Thread: any.
  */
 final class CommandBacklog {
-    /** A backlog of this size is charged to nobody, so that clients can replace instances while the heap is full. */
+    /** A backlog up to this size is not charged, so that clients can replace instances while the heap is full. */
     private static final long UNCHARGED_BYTES = 4 << 20;
 
     private final Budget heap;
