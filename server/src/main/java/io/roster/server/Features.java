@@ -302,6 +302,7 @@ final class Features {
                 parts,
                 config.millis(Setting.MAX_GRACE_PERIOD),
                 config.count(Setting.MAX_MESSAGE_BYTES),
-                acceptsImplicitSubscriptions);
+                acceptsImplicitSubscriptions,
+                migration::isOfSilentSite);
     }
 }

@@ -5,6 +5,7 @@ package io.roster.server;
 import io.roster.server.admin.ConfigParts;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.cluster.member.Members;
+import io.roster.server.core.model.Instance;
 import io.roster.server.core.state.RegisteredSpellings;
 import io.roster.server.node.RegistryNode;
 import io.roster.server.protocol.roster.NativeServices;
@@ -18,6 +19,7 @@ import io.roster.server.protocol.roster.registry.RegistryCalls;
 import io.roster.server.protocol.roster.registry.RegistryStreams;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.AuthorizedRegistry;
+import java.util.function.Predicate;
 
 /** Composes the native protocol from the parts of a server. */
 public final class NativeFeature {
@@ -35,7 +37,8 @@ public final class NativeFeature {
             SharedParts parts,
             long maxGracePeriodMs,
             int maxMessageBytes,
-            boolean acceptsImplicitSubscriptions) {
+            boolean acceptsImplicitSubscriptions,
+            Predicate<Instance> isOfSilentSite) {
         AuthorizedRegistry commands = parts.commands;
         AccessControl access = parts.access;
         NativeDecoder decoder = parts.decoder;
@@ -54,7 +57,8 @@ public final class NativeFeature {
                 node.fanouts(),
                 parts.deregistrations,
                 parts.queries,
-                decoder);
+                decoder,
+                isOfSilentSite);
         ConnectParts connectParts = new ConnectParts(
                 node.registry(),
                 commands,

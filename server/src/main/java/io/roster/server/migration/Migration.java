@@ -186,7 +186,7 @@ public final class Migration implements Feature {
         CutOver cutOver = new CutOver(
                 this::runner, reader, selected, addresses, connector, registry, localServices, members, workers);
         SourceWrites writes = new SourceWrites(writeLog, () -> runner().shared().joinedMs(), members.others(), workers);
-        HeldChanges held = new HeldChanges(this::runner, members.others(), workers);
+        HeldChanges held = new HeldChanges(this::runner, incoming, members.others(), workers);
 
         Lane calls = workers.open(CALLS);
         NativeDecoder decoder = new NativeDecoder(registry.limits());

@@ -89,6 +89,9 @@ public enum MigrationText implements Template {
     PARENT_OF("the parent of namespace {0}"),
     PARENT_ONLY_WITH_RESERVE("its parent {0} is copied only with --reserve"),
     OTHER_SITE("the other site"),
+    SILENT_SITE_GIVEN_UP(
+            "only the pairing with the silent site has ended. To finish what this site has started, repeat the command"),
+    HELD_AT_OTHER_SITE("the other site has started this pairing, so run the command there"),
     PAIRED_FROM("it has started a pairing from {0}, and last reported {1} s ago. Run the migrate commands there"),
     PAIRED_WITHOUT_REPORT("it has started a pairing from {0}, and has not reported since this server started"),
     DELETED_WHILE_READ_ONLY("deleted in Roster while the migration was read-only"),
@@ -159,6 +162,7 @@ public enum MigrationText implements Template {
     INSTANCES_AWAITED("consumers would lose instances that have not registered with Roster ({0} in all), "
             + "such as {1} of {2}. Wait for them or, if they have stopped, finish with --force"),
     NEXT_FIX_PROBLEMS("fix the problems, and repeat roster migrate check"),
+    NEXT_START_OR_PAIR("roster migrate start{0}, with --reserve if the two sites are to be each other's standby"),
     NEXT_START("roster migrate start{0} (do not give clients Roster's address yet)"),
     NEXT_WAIT("keep both registries running, and repeat roster migrate status"),
     NEXT_ENABLE_WRITES("roster migrate enable-writes (back up the source first, and do not give clients"

@@ -39,13 +39,16 @@ final class LastInstanceWarning {
 
     /** Call it after the change. */
     void check(Invocation invocation) {
-        if (before.isEmpty() || !takesCalls(before.get())) {
+        if (before.isEmpty() || takingCalls(before.get()) == 0) {
             return;
         }
         boolean hadOwn = before.get().getInheritedFrom().isEmpty();
         Hints.read(server.registry(), this::summary).ifPresent(after -> {
-            if (!takesCalls(after)) {
+            if (takingCalls(after) == 0) {
                 invocation.warn(text(service, ""));
+            } else if (takingCalls(after) == after.getSilentSiteInstances()) {
+                invocation.warn(ServiceArgument.label(service)
+                        + " has only instances of a silent site left in traffic, so calls to it may fail");
             } else if (hadOwn && !after.getInheritedFrom().isEmpty()) {
                 invocation.warn(text(service, after.getInheritedFrom()));
             }
@@ -64,7 +67,7 @@ final class LastInstanceWarning {
         }
     }
 
-    private static boolean takesCalls(ServiceSummary summary) {
-        return summary.getHealthyInstances() > summary.getZeroWeightInstances();
+    private static int takingCalls(ServiceSummary summary) {
+        return summary.getHealthyInstances() - summary.getZeroWeightInstances();
     }
 }

@@ -192,9 +192,6 @@ public final class MigrationOperations {
                     .addAllFindings(notes)
                     .clearNamespaces();
         });
-        if (request.getReserve()) {
-            incoming.onNewPairing();
-        }
         Blocking.await(runner.get().whenFollowed());
         return status();
     }
@@ -208,6 +205,13 @@ public final class MigrationOperations {
         if (incoming.hasAny() && reader.read().getState() != State.STATE_RUNNING) {
             Blocking.await(incoming.giveUp(isForced));
             return MoveStatus.newBuilder().setState(State.STATE_FINISHED).build();
+        } else if (isForced && incoming.hasSilent()) {
+            // The problem standby-silent asks for this command, which must not end a pairing that works.
+            Blocking.await(incoming.giveUp(true));
+            return status().toBuilder()
+                    .addNotes(Findings.of(
+                            Kind.KIND_NOTE, MigrationText.OTHER_SITE.of(), MigrationText.SILENT_SITE_GIVEN_UP.of()))
+                    .build();
         }
         if (!FinalComparison.await(shared()) && request.getRequiresComparison() && !isForced) {
             throw RegistryException.aborted("the final comparison is still running; repeat the call");

@@ -74,7 +74,9 @@ final class NextStep {
         if (kinds.contains(MoveFinding.Kind.KIND_PROBLEM)) {
             return MigrationText.NEXT_FIX_PROBLEMS.of();
         }
-        return MigrationText.NEXT_START.of((status.getReadOnly() ? " --read-only" : "")
+        MigrationText step =
+                status.getSource().startsWith("roster:") ? MigrationText.NEXT_START_OR_PAIR : MigrationText.NEXT_START;
+        return step.of((status.getReadOnly() ? " --read-only" : "")
                 + (kinds.contains(MoveFinding.Kind.KIND_CONFLICT) ? " --conflicts theirs|ours|newest" : ""));
     }
 

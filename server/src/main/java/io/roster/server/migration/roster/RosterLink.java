@@ -10,6 +10,7 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -70,6 +71,19 @@ final class RosterLink implements AutoCloseable {
         }
     }
 
+    /** Null if the other Roster's release does not have the call. */
+    <Q, R> @Nullable R callIfImplemented(MethodDescriptor<Q, R> method, Q request) throws IOException {
+        Channel through = authenticated();
+        try {
+            return exchange(through, method, request);
+        } catch (StatusRuntimeException failure) {
+            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                return null;
+            }
+            throw rejection(failure);
+        }
+    }
+
     /** The channel with a valid token. */
     Channel authenticated() throws IOException {
         if (!address.user().isEmpty() && System.nanoTime() - renewalNanos >= 0) {
@@ -102,26 +116,34 @@ final class RosterLink implements AutoCloseable {
     }
 
     private <Q, R> R send(Channel through, MethodDescriptor<Q, R> method, Q request) throws IOException {
-        load.beforeRequest();
         try {
-            return ClientCalls.blockingUnaryCall(
-                    through,
-                    method,
-                    CallOptions.DEFAULT.withDeadlineAfter(SourceAddress.TIMEOUT_MS, TimeUnit.MILLISECONDS),
-                    request);
+            return exchange(through, method, request);
         } catch (StatusRuntimeException failure) {
-            String text =
-                    Text.shown(String.valueOf(Throwables.getRootCause(failure).getMessage()));
-            throw RegistryException.of(
-                    switch (failure.getStatus().getCode()) {
-                        case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED ->
-                            throw new IOException("cannot reach " + server + ": " + text, failure);
-                        case NOT_FOUND -> RegistryException.Code.NOT_FOUND;
-                        case UNAUTHENTICATED, PERMISSION_DENIED -> RegistryException.Code.PERMISSION_DENIED;
-                        default -> RegistryException.Code.FAILED_PRECONDITION;
-                    },
-                    text);
+            throw rejection(failure);
         }
+    }
+
+    private <Q, R> R exchange(Channel through, MethodDescriptor<Q, R> method, Q request) throws IOException {
+        load.beforeRequest();
+        return ClientCalls.blockingUnaryCall(
+                through,
+                method,
+                CallOptions.DEFAULT.withDeadlineAfter(SourceAddress.TIMEOUT_MS, TimeUnit.MILLISECONDS),
+                request);
+    }
+
+    /** @throws IOException if the server has not responded */
+    private RegistryException rejection(StatusRuntimeException failure) throws IOException {
+        String text = Text.shown(String.valueOf(Throwables.getRootCause(failure).getMessage()));
+        return RegistryException.of(
+                switch (failure.getStatus().getCode()) {
+                    case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED ->
+                        throw new IOException("cannot reach " + server + ": " + text, failure);
+                    case NOT_FOUND -> RegistryException.Code.NOT_FOUND;
+                    case UNAUTHENTICATED, PERMISSION_DENIED -> RegistryException.Code.PERMISSION_DENIED;
+                    default -> RegistryException.Code.FAILED_PRECONDITION;
+                },
+                text);
     }
 
     /** Receives the messages of a stream. Its end is that of the connection. */

@@ -8,6 +8,7 @@ import io.roster.proto.v1.MoveGrpc;
 import io.roster.proto.v1.OperatorGrpc;
 import io.roster.proto.v1.Principal;
 import io.roster.proto.v1.ReportPairingRequest;
+import io.roster.proto.v1.ReportPairingResponse;
 import io.roster.proto.v1.SetNamespaceRequest;
 import io.roster.server.migration.source.EffectiveGrants;
 import io.roster.server.migration.source.OtherSite;
@@ -19,7 +20,9 @@ record RosterSite(RosterLink link) implements OtherSite {
 
     @Override
     public boolean report(ReportPairingRequest report) throws IOException {
-        return !link.call(MoveGrpc.getReportPairingMethod(), report).getFinished();
+        // Release 0.9 does not have the call, and cannot end a pairing that another site has started.
+        ReportPairingResponse response = link.callIfImplemented(MoveGrpc.getReportPairingMethod(), report);
+        return response == null || !response.getFinished();
     }
 
     @Override

@@ -105,9 +105,6 @@ public final class IncomingPairings {
                     "difference", report.getDifference().length() + " characters", "at most " + MAX_DIFFERENCE);
         }
         synchronized (this) {
-            if (!all.containsKey(report.getMark())) {
-                onNewPairing();
-            }
             put(PairingState.of(report, host, clockMs.getAsLong()));
         }
         return share().thenApply(shared -> ReportPairingResponse.newBuilder()
@@ -120,14 +117,14 @@ public final class IncomingPairings {
         return pairing == null || !pairing.isOpen();
     }
 
-    /** A new pairing, started at either site, replaces those with sites that are silent. */
-    public synchronized void onNewPairing() {
-        silent().forEach(each -> put(each.givenUp()));
-    }
-
     /** Whether another site is paired with this one. */
     public synchronized boolean hasAny() {
         return all.values().stream().anyMatch(PairingState::isOpen);
+    }
+
+    /** Whether one of these sites is silent. */
+    public boolean hasSilent() {
+        return !silent().isEmpty();
     }
 
     /**
@@ -145,7 +142,7 @@ public final class IncomingPairings {
                 throw RegistryException.precondition(
                         "the other site is silent. If it is gone for good, finish with --force");
             }
-            onNewPairing();
+            silent().forEach(each -> put(each.givenUp()));
         }
         return share();
     }

@@ -160,6 +160,7 @@ public final class ConfigSync extends SyncItem {
             boolean isDisputedDeletion = gray.isEmpty()
                     && synchronizer.isReserve()
                     && isDeletionAgainstGray(view, ours, theirs, hasUnknownVersion);
+            boolean isRestored = synchronizer.isReserve() && isRestoredAfterDeletion(configs, view, gray, here, there);
             PendingChange change = gray.isEmpty() && here == null && hasUnknownVersion && !isDisputedDeletion
                     ? null
                     : view.changes().get(gray);
@@ -181,7 +182,9 @@ public final class ConfigSync extends SyncItem {
             differences.addAll(new ValueMerge<>(this, ValueKind.VERSION, id(gray), what, here, there, change)
                     .winningConflictIf(winsConflict(here, there, existedAtStart(gray, there, change)))
                     .holdingConflictIf(hasSecrets)
-                    .disputedIf(isDisputedDeletion || (hasSecrets && precedesCopying(secrets, here, there, change)))
+                    .disputedIf(isDisputedDeletion
+                            || isRestored
+                            || (hasSecrets && precedesCopying(secrets, here, there, change)))
                     .guarding(ChangeSubjects.of(key), gray)
                     .judgedBy(difference -> judge(evidence(configs, gray, ours, theirs, change != null), difference))
                     .run(toHere, value -> {
@@ -202,6 +205,8 @@ public final class ConfigSync extends SyncItem {
             if (isDisputedDeletion) {
                 // A copy of the gray version would decide the conflict.
                 again(ObservedEvidence.CONFIRM_MS);
+                return differences;
+            } else if (isRestored && gray.isEmpty()) {
                 return differences;
             }
             boolean isCommon = synchronizer.agreed().get(id(gray)) == digest(there);
@@ -234,6 +239,31 @@ public final class ConfigSync extends SyncItem {
                 && !hasOwnChange
                 && view.changes().keySet().stream()
                         .anyMatch(gray -> ours.containsKey(gray) && !Steps.isRolloutName(gray));
+    }
+
+    /** Whether one side has a version from before the other side's deletion, as after a restore from a backup. */
+    private boolean isRestoredAfterDeletion(
+            ConfigReader configs, ChangeJournal.View view, String gray, @Nullable Version here, @Nullable Version there)
+            throws IOException {
+        PendingChange change = view.changes().get(gray);
+        if (here != null) {
+            ConfigReader.Trace trace = there == null && change != null && ValueMerge.isInitial(change)
+                    ? configs.trace(key, gray, here.content())
+                    : null;
+            Long deletedAtMs = trace != null && trace.hadContent() ? trace.deletedAtMs() : null;
+            return deletedAtMs != null && deletedAtMs > here.change().atMs();
+        }
+        ConfigEntry entry = view.data().config();
+        if (there == null || change != null || entry == null) {
+            return false;
+        }
+        // A restore ends the connection. Without one, the source has only created the version again at once.
+        long connectedAtMs = synchronizer.connectedAtMs();
+        return entry.history().stream()
+                .filter(each -> each.isRemoval()
+                        && (each.gray().isEmpty() || each.gray().equals(gray)))
+                .mapToLong(each -> each.change().atMs())
+                .anyMatch(atMs -> there.change().atMs() < atMs && atMs < connectedAtMs);
     }
 
     /** Whether two versions have differed before sealed values were copied, when operators set them on each side. */

@@ -18,6 +18,7 @@ import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.Question;
 import io.roster.server.migration.local.Blocking;
 import io.roster.server.migration.plan.SharedPlan;
+import io.roster.server.migration.standby.IncomingPairings;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.MigrationText;
 import io.roster.server.text.Sentence;
@@ -55,11 +56,14 @@ public final class HeldChanges {
     private static final Purpose ANSWERS = new Purpose("migration-held-changes", "migration requests", 2, 100);
 
     private final Supplier<MigrationRunner> runner;
+    private final IncomingPairings incoming;
     private final Question<ListHeldChangesRequest, ListHeldChangesResponse> listing;
     private final Question<ResolveHeldChangesRequest, ResolveHeldChangesResponse> resolving;
 
-    public HeldChanges(Supplier<MigrationRunner> runner, OtherServers others, Workers workers) {
+    public HeldChanges(
+            Supplier<MigrationRunner> runner, IncomingPairings incoming, OtherServers others, Workers workers) {
         this.runner = runner;
+        this.incoming = incoming;
         Lane lane = workers.open(ANSWERS);
         this.listing = new Question<>(
                 others,
@@ -79,7 +83,8 @@ public final class HeldChanges {
         SharedPlan shared = runner.get().shared();
         shared.ask(MoveQuestion.newBuilder());
         if (shared.plan().getState() != MoveStatus.State.STATE_RUNNING) {
-            throw RegistryException.precondition(MigrationText.NO_MIRROR.of());
+            throw RegistryException.precondition(
+                    (incoming.hasAny() ? MigrationText.HELD_AT_OTHER_SITE : MigrationText.NO_MIRROR).of());
         }
         Answers<ListHeldChangesResponse> answers = Blocking.await(
                         listing.askOthers(ListHeldChangesRequest.getDefaultInstance()))

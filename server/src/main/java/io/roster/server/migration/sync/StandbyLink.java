@@ -117,8 +117,8 @@ final class StandbyLink {
             if (!report(source, report) && !report.getFinished()) {
                 synchronizer.connection().replace();
             }
-        } catch (IOException unreachable) {
-            log.debug("the other site has not got a report", unreachable);
+        } catch (IOException | RegistryException failure) {
+            log.debug("the other site has not got a report", failure);
         }
     }
 
@@ -133,9 +133,11 @@ final class StandbyLink {
             denial = "";
             return isPaired;
         } catch (RegistryException rejection) {
-            // A site with release 0.9 does not have the call.
-            boolean isDenied = rejection.code() == RegistryException.Code.PERMISSION_DENIED;
-            denial = isDenied ? "the other site would not notice the loss of this one: " + rejection.text() : "";
+            if (rejection.code() != RegistryException.Code.PERMISSION_DENIED) {
+                throw rejection;
+            }
+            // An account that operates only some namespaces can copy them, although it may not report.
+            denial = "the other site would not notice the loss of this one: " + rejection.text();
             return true;
         }
     }

@@ -148,6 +148,7 @@ public final class Synchronizer implements SourceReader.Listener {
     private volatile @Nullable Long equalSinceMs;
 
     private volatile boolean isClosed;
+    private volatile long connectedAtMs;
 
     /** Null until the names that the source's clients use have been read. */
     private volatile @Nullable UsageRead usage;
@@ -199,6 +200,7 @@ public final class Synchronizer implements SourceReader.Listener {
 
     private Source connect(SourceConnector connector) throws IOException {
         Source source = connector.open(plan, load, this);
+        connectedAtMs = members.wallClockMs();
         return isReserve() ? link.admit(source) : source;
     }
 
@@ -592,6 +594,11 @@ public final class Synchronizer implements SourceReader.Listener {
 
     public SourceConnection connection() {
         return connection;
+    }
+
+    /** When the present connection began, by the clock that dates the versions of configurations. */
+    long connectedAtMs() {
+        return connectedAtMs;
     }
 
     /** Null while it cannot be reached. */

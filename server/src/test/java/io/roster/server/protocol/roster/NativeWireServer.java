@@ -117,7 +117,7 @@ final class NativeWireServer implements AutoCloseable {
         StreamLimits streams = new StreamLimits(
                 MAX_STREAMS, 1_000, new ConnectRateLimiter(1_000_000, System::nanoTime), Integer.MAX_VALUE);
         SharedParts parts = node.parts(access, streams);
-        services = NativeFeature.of(node.node(), parts, MAX_GRACE_MS, MAX_MESSAGE_BYTES, true);
+        services = NativeFeature.of(node.node(), parts, MAX_GRACE_MS, MAX_MESSAGE_BYTES, true, instance -> false);
         InProcessServerBuilder builder =
                 InProcessServerBuilder.forName(name).directExecutor().maxInboundMessageSize(64 << 20);
         Stream.of(

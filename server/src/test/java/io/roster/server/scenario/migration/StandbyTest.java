@@ -23,6 +23,7 @@ import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.config.secret.SecretKeys;
 import io.roster.server.config.secret.SecretScope;
 import io.roster.server.fixture.TcpProxy;
+import io.roster.server.fixture.server.Directories;
 import io.roster.server.fixture.server.ShiftedClocks;
 import io.roster.server.fixture.server.Site;
 import io.roster.server.fixture.server.Sites;
@@ -89,7 +90,10 @@ class StandbyTest extends Sites {
                     .doesNotContain("Healthy", "is connected");
         }
         assertThat(roster(b, "status", "--check")).startsWith("3 ").contains("lost contact with the other site");
-        a.deregister("web", 1, true);
+        assertThat(roster(b, "migrate", "held")).contains("run the command there");
+        assertThat(roster(b, "drain", "web", "127.0.0.9:2")).contains("only instances of a silent site left");
+        assertThat(roster(b, "undrain", "web", "127.0.0.9:2")).startsWith("0 ");
+        assertThat(roster(a, "deregister", "web", "127.0.0.9:1")).contains("only instances of a silent site left");
         a.awaitPorts("web", 2);
 
         link.lead(b.port());
@@ -196,7 +200,7 @@ class StandbyTest extends Sites {
     }
 
     @Test
-    void aNewSiteReplacesTheLostOneAndItsReplicas() throws IOException {
+    void aNewSiteLeavesTheLostOneAProblemUntilItIsGivenUp() throws IOException {
         startBoth();
         a.register("web", 1);
         a.register("old", 3);
@@ -208,11 +212,82 @@ class StandbyTest extends Sites {
 
         a = start("new", "");
         a.register("web", 1);
-        pair();
+        pair(2);
 
+        assertThat(b.problems()).extracting(Problem::kind).containsExactly(Kind.STANDBY_SILENT);
+        assertThat(roster(b, "migrate", "finish", "--force")).startsWith("0 ");
         awaitNoProblem();
+        assertThat(b.status().getNotesList()).hasSize(1);
         assertThat(roster(b, "drain", "web", "127.0.0.9:2", "--dry-run")).startsWith("0 ");
         assertThat(roster(b, "explain", "old", "127.0.0.9:3")).contains("its site is silent");
+    }
+
+    @Test
+    void givingUpASilentSiteLeavesThePairingWithAThirdOne() throws IOException {
+        startBoth();
+        pair();
+        Site c = start("c", "");
+        b.check(CheckSourceRequest.newBuilder()
+                .setSource(Site.Api.ROSTER.at(c.port()))
+                .setPassword(token.secret()));
+        b.start(StartMoveRequest.newBuilder().setReserve(true));
+        a.close();
+        clocks.skip(MINUTE);
+
+        assertThat(roster(b, "migrate", "finish", "--force")).contains("only the pairing with the silent site");
+
+        b.publish("limits", "7");
+        c.awaitContent("limits", "7");
+        eventually(() -> assertThat(b.problems()).isEmpty());
+    }
+
+    @Test
+    void aRestoredSourceRevivesNoConfiguration() throws IOException {
+        startBoth();
+        List.of("stale", "wanted").forEach(name -> b.publish(name, "old"));
+        pair();
+        b.close();
+        Directories.copy(folder.resolve("b"), folder.resolve("restored"));
+        b = start("b", "");
+        link.lead(b.port());
+        a.delete("stale");
+        b.delete("wanted");
+        b.awaitContent("stale", "");
+        a.awaitContent("wanted", "");
+        a.awaitEqual();
+
+        b.close();
+        b = start("restored", "");
+        link.lead(b.port());
+
+        awaitHeld("stale", "wanted");
+        assertThat(contents("stale")).containsExactly("", "old");
+        resolve(Decision.DECISION_KEEP, "stale");
+        resolve(Decision.DECISION_ACCEPT, "wanted");
+        a.awaitEqual();
+        assertThat(contents("stale")).containsOnly("");
+        assertThat(contents("wanted")).containsOnly("old");
+
+        b.publish("stale", "old");
+        a.awaitContent("stale", "old");
+    }
+
+    @Test
+    void aRestoredSiteThatIsPairedAgainRevivesNoConfiguration() throws IOException {
+        startBoth();
+        List.of(a, b).forEach(site -> site.publish("stale", "old"));
+        b.publish("recreated", "old");
+        List.of("stale", "recreated").forEach(b::delete);
+        a.publish("recreated", "old");
+        check();
+
+        a.move().startMove(StartMoveRequest.newBuilder().setReserve(true).build());
+
+        awaitHeld("stale");
+        b.awaitContent("recreated", "old");
+        assertThat(contents("stale")).containsExactly("old", "");
+        resolve(Decision.DECISION_ACCEPT, "stale");
+        a.awaitContent("stale", "");
     }
 
     @Test
@@ -462,9 +537,14 @@ class StandbyTest extends Sites {
     }
 
     private void pair() {
+        pair(1);
+    }
+
+    /** @param count how many pairings B then has */
+    private void pair(int count) {
         check();
         a.start(StartMoveRequest.newBuilder().setReserve(true));
-        eventually(() -> assertThat(b.status().getNotesList()).hasSize(1));
+        eventually(() -> assertThat(b.status().getNotesList()).hasSize(count));
     }
 
     /** Lets time pass until both sites have the problem. */

@@ -78,6 +78,7 @@ public final class RegistryCalls {
     private final Deregistrations deregistrations;
     private final QueryCounts queries;
     private final NativeDecoder decoder;
+    private final Predicate<Instance> isOfSilentSite;
 
     public RegistryCalls(
             Registry registry,
@@ -88,7 +89,8 @@ public final class RegistryCalls {
             Fanouts fanouts,
             Deregistrations deregistrations,
             QueryCounts queries,
-            NativeDecoder decoder) {
+            NativeDecoder decoder,
+            Predicate<Instance> isOfSilentSite) {
         this.registry = registry;
         this.commands = commands;
         this.access = access;
@@ -98,6 +100,7 @@ public final class RegistryCalls {
         this.deregistrations = deregistrations;
         this.queries = queries;
         this.decoder = decoder;
+        this.isOfSilentSite = isOfSilentSite;
     }
 
     /** Adds the calls. */
@@ -262,7 +265,12 @@ public final class RegistryCalls {
         if (!registry.inheritance().exists(service)) {
             throw RegistryException.notFound("service " + service + " does not exist");
         }
-        return ServiceSummaries.of(registry, service);
+        long ofSilentSites = registry.snapshot(service).all().instances().stream()
+                .filter(each -> each.isHealthy() && each.weight() > 0 && isOfSilentSite.test(each))
+                .count();
+        return ServiceSummaries.of(registry, service).toBuilder()
+                .setSilentSiteInstances((int) ofSilentSites)
+                .build();
     }
 
     private CompletableFuture<ListServicesResponse> listServices(ListServicesRequest request, Caller caller) {
