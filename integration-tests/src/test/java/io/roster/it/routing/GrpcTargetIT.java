@@ -326,7 +326,7 @@ class GrpcTargetIT {
                 .containsExactly(
                         Status.Code.UNAVAILABLE,
                         TARGET + "?colour=red: colour=red (expected: NAME=VALUE with one of"
-                                + " [namespace, group, cluster, prefer, healthy])");
+                                + " [namespace, group, cluster, prefer, healthy], metadata.KEY or prefer-metadata.KEY)");
         assertThat(failure(channel(TARGET + "?namespace=missing")).getDescription())
                 .isEqualTo("the service has no instances");
         assertThat(failure(channel(TARGET + "?metadata.version=v9")).getDescription())
