@@ -33,6 +33,8 @@ class DocumentationIT {
                 .filter(document -> !document.toString().matches(".*-zh\\.md"))
                 // Its commands need failures, which RunbookIT causes.
                 .filter(document -> !document.path().equals(Runbook.PAGE))
+                // Its commands need two sites, which StandbyRunbookIT has.
+                .filter(document -> !document.path().endsWith("multi-datacenter.md"))
                 .toList();
     }
 
