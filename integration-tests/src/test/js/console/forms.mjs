@@ -8,6 +8,20 @@ import { open, page, shot } from './browser.mjs';
 import * as steps from './form-steps.mjs';
 import { logIn } from './secured.mjs';
 
+// Each form is submitted twice, and must act once. An error in the browser's console fails the scenario.
+await page.addInitScript(() => {
+  addEventListener('submit', ({ isTrusted, target }) => {
+    if (isTrusted) target.dispatchEvent(new SubmitEvent('submit', { cancelable: true }));
+  });
+  const send = fetch;
+  const open = new Set();
+  window.fetch = (url, options) => {
+    const request = `${url} ${options.body}`;
+    if (open.has(request) && !/\/(Get|List|Search|Count|History|Rehearse)|checkOnly/.test(request)) console.error(`twice: ${request}`);
+    open.add(request);
+    return send(url, options).finally(() => open.delete(request));
+  };
+});
 await open('');
 await logIn('operator');
 

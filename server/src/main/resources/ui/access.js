@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Pages about who may do what.
-import { html, useState } from './preact.js';
+import { html, useEffect, useState } from './preact.js';
 import { call, useCall } from './api.js';
 import { showUnconfirmed, showWarnings } from './credential-warnings.js';
+import { FirstUser } from './first-steps.js';
 import { access, Action, Dialog, Failure, Form, mayEverywhere, Scope, Table } from './parts.js';
 import { namespace as selectedNamespace } from './route.js';
 import { t } from './text.js';
@@ -40,26 +41,39 @@ function Password() {
     <p class="soft">${t('After a password change, connected clients stay connected but get no new secrets. If the old password has leaked, an operator must also revoke the logins.')}</p></section>`;
 }
 
-const GrantFields = () => html`
+const GrantFields = ({ namespace }) => html`
   <label>${t('Permissions')}<select name="role"><option value="ROLE_READ">${t('read')}</option><option value="ROLE_WRITE">${t('write')}</option><option value="ROLE_OPERATE">${t('operate')}</option></select></label>
-  <label>${t('Namespace')}<input name="namespace" defaultValue=${selectedNamespace()} placeholder=${t('* for all')} required /></label>
+  <label>${t('Namespace')}<input name="namespace" defaultValue=${namespace} placeholder=${t('* for all')} required /></label>
   <label>${t('Service prefix')}<input name="servicePrefix" placeholder=${t('all')} /></label>
   <label>${t('Or configuration prefix')}<input name="configPrefix" placeholder="DEFAULT_GROUP/shop" /></label>`;
 
 /** The grants of a user or role, which can be added and removed before it is saved. */
 function Grants({ grants, onChange }) {
+  const add = (grant, form) => {
+    onChange([...grants, grant]);
+    form.reset();
+  };
   return html`<ul class="plain">${grants.map((grant) => html`<li>${grantText(grant)}
       ${' '}<button type="button" aria-label=${t('Remove {0}', grantText(grant))} onClick=${() => onChange(grants.filter((each) => each !== grant))}>${t('Remove')}</button></li>`)}</ul>
-    <${Form} secondary submit=${(grant) => onChange([...grants, grant])} button=${t('Add a permission')}><${GrantFields} /><//>`;
+    <${Form} secondary submit=${add} button=${t('Add a permission')}><${GrantFields} /><//>`;
+}
+
+/** The permission that is typed into the fields of a dialog but not added yet, as a list. */
+function typedGrant(dialog) {
+  const grant = Object.fromEntries(new FormData(dialog.querySelector('[name=servicePrefix]').form));
+  if (grant.namespace) return [grant];
+  if (grant.role === 'ROLE_READ' && !grant.servicePrefix && !grant.configPrefix) return [];
+  throw new Error(t('Nothing was saved, because the permission in the fields above has no namespace.'));
 }
 
 const isSameSet = (one, other) => one.length === other.length && one.every((each) => other.includes(each));
 
 /** Creates or changes a user or, without `roles` to choose from, a role. A change sends only what differs from `given`. */
 function Edit({ title, given = {}, roles, onClose }) {
-  const [grants, setGrants] = useState(given.grants ?? []);
+  const [added, setGrants] = useState(given.grants ?? []);
   const precondition = given.name ? { expectedRevision: given.revision ?? '0' } : { createOnly: true };
-  const save = async ({ name, password, ...checked }) => {
+  const save = async ({ name, password, ...checked }, form) => {
+    const grants = [...added, ...typedGrant(form.closest('dialog'))];
     const chosen = Object.values(checked);
     const keepsPermissions = isSameSet(grants, given.grants ?? []) && isSameSet(chosen, given.roles ?? []);
     if (given.name && keepsPermissions && !password) return onClose();
@@ -72,7 +86,7 @@ function Edit({ title, given = {}, roles, onClose }) {
     }
     return onClose();
   };
-  return html`<${Dialog} title=${title} namespace=${null} onClose=${onClose}><${Grants} grants=${grants} onChange=${setGrants} />
+  return html`<${Dialog} title=${title} namespace=${null} onClose=${onClose}><${Grants} grants=${added} onChange=${setGrants} />
     <${Form} submit=${save} button=${t('Save')}>
       <label>${t('Name')}<input name="name" defaultValue=${given.name} readonly=${Boolean(given.name)} required /></label>
       ${roles && html`<label>${t('Password')}<input name="password" type="password" autocomplete="new-password" required=${!given.name} placeholder=${given.name && t('unchanged')} /></label>
@@ -82,9 +96,9 @@ function Edit({ title, given = {}, roles, onClose }) {
 }
 
 function Principals() {
-  const { data, error, reload } = useCall('Operator/ListPrincipals');
-  const { data: listed, error: rolesError, reload: reloadRoles } = useCall('Operator/ListUserRoles');
-  const [token, setToken] = useState('');
+  const { data, error, reload } = useCall('Operator/ListPrincipals', {}, 'tick');
+  const { data: listed, error: rolesError, reload: reloadRoles } = useCall('Operator/ListUserRoles', {}, 'tick');
+  const [created, setCreated] = useState(null);
   const [edited, edit] = useState(null);
   const refresh = () => {
     edit(null);
@@ -92,7 +106,7 @@ function Principals() {
     reloadRoles();
   };
   const create = async ({ name, ...grant }) => {
-    setToken((await call('Operator/CreateToken', { name, grants: [grant] })).token);
+    setCreated({ name, ...await call('Operator/CreateToken', { name, grants: [grant] }) });
     refresh();
   };
   const remove = (method, name) => () => call(method, { name }).then(showWarnings, showUnconfirmed).then(refresh);
@@ -109,6 +123,9 @@ function Principals() {
     run=${() => call('Operator/RevokeLogins', { user: name }).then(showWarnings, showUnconfirmed).then(refresh)}>${t('Revoke logins')}<//>`;
   const kinds = { KIND_USER: t('user'), KIND_TOKEN: t('token'), KIND_CERTIFICATE: t('certificate') };
   const keyed = (all) => all.map((each) => ({ ...each, key: each.name }));
+  const exists = data?.principals?.some((each) => each.name === created?.name);
+  // The list may be older than the token, so only a token that has been in it can have left it.
+  useEffect(() => setCreated((last) => last && (exists ? { ...last, wasListed: true } : !last.wasListed && last)), [exists, created?.token]);
   if (!data || !listed) return html`<${Failure} error=${error ?? rolesError} />`;
   return html`<section class="card"><div class="head"><h2>${t('Users, tokens and certificates')}</h2>
       <button type="button" onClick=${() => edit({ title: t('New user'), roles })}>${t('New user')}</button></div>
@@ -126,8 +143,8 @@ function Principals() {
       ['', (row) => row.name !== ADMIN.name && change(row, 'Operator/DeleteUserRole', t('Its users lose these permissions at once.')), 'actions'],
     ]} /></section>
     <section class="card"><h2>${t('New API token')}</h2>
-      <${Form} submit=${create} button=${t('Create')}><label>${t('Name')}<input name="name" required /></label><${GrantFields} /><//>
-      ${token && html`<p role="status">${t('Copy the token now, it is shown only once:')} <code>${token}</code></p>`}</section>
+      <${Form} submit=${create} button=${t('Create')}><label>${t('Name')}<input name="name" required /></label><${GrantFields} namespace=${selectedNamespace()} /><//>
+      ${created && html`<p role="status">${t('Copy the token now, it is shown only once:')} <code>${created.token}</code></p>`}</section>
     ${edited && html`<${Edit} ...${edited} onClose=${refresh} />`}`;
 }
 
@@ -137,5 +154,5 @@ export function Access() {
       ? html`${access.user.includes('#') ? html`<p class="soft">${t('Your identity provider manages your password.')}</p>` : html`<${Password} />`}
         ${mayEverywhere('operate') && html`<${Principals} />`}`
       : html`<section class="card"><p>${t('Authentication is off: anyone who can reach this server may do everything.')}</p>
-        <p>${t('To turn it on, start the server with --users FILE. The page Security of the manual shows such a file.')}</p></section>`}`;
+        <${FirstUser} /></section>`}`;
 }

@@ -10,7 +10,7 @@ export const root = new URL('..', location.href).pathname.replace(/\/+/g, '/').s
 
 const listeners = new Set();
 
-/** Calls a function for each event: 'change', 'tick', 'calls', 'slow', 'answered', 'connected', 'disconnected', 'unauthenticated', 'stale', 'current'. */
+/** Calls a function for each event: 'change', 'tick', 'calls', 'slow', 'answered', 'connected', 'unauthenticated'. */
 export function onEvent(listener) {
   listeners.add(listener);
   return () => listeners.delete(listener);
@@ -67,34 +67,36 @@ export async function lookUp(method, request) {
   }
 }
 
-let staleTimer;
+/** A write may wait for subscribers or for another registry. */
+const WRITE_TIMEOUT_MS = 120_000;
+const READ_TIMEOUT_MS = 30_000;
+const READ = /^\/ui\/s|\/(Get|List|Search|Count|History|Explain|Rehearse|CheckAddresses)/;
 
-/** Says 'stale' until the server has a quorum again. A page may make no further call, so this asks by itself. */
-function noteStale() {
-  publish('stale');
-  staleTimer ??= setInterval(async () => {
-    const response = await fetch(`${root}/health/quorum`).catch(() => null);
-    if (!response?.ok) return;
-    clearInterval(staleTimer);
-    staleTimer = undefined;
-    publish('current');
-    publish('change');
-  }, 2000);
-}
+/** The reads that wait for a response, with the time at which they began. */
+const reads = new Map();
 
 /** Counts the logins, because a late rejection of an earlier session must not end the present one. */
 let logins = 0;
 
 async function send(path, headers, body) {
   const login = logins;
+  const isRead = READ.test(path);
+  const cancellation = new AbortController();
+  const signal = AbortSignal.any([cancellation.signal, AbortSignal.timeout(isRead ? READ_TIMEOUT_MS : WRITE_TIMEOUT_MS)]);
+  if (isRead) reads.set(cancellation, performance.now());
   let response;
+  let answer;
   try {
-    response = await fetch(root + path, { method: body === undefined ? 'GET' : 'POST', headers: { ...headers, 'Roster-Coded-Errors': 'true' }, body });
+    response = await fetch(root + path, { method: body === undefined ? 'GET' : 'POST', headers: { ...headers, 'Roster-Coded-Errors': 'true' }, body, signal });
+    // The error page of a proxy is no JSON.
+    answer = await response.json().catch((error) => (error instanceof SyntaxError && !response.ok ? {} : Promise.reject(error)));
   } catch {
-    throw new CallError('unavailable', t('the server cannot be reached'));
+    throw new CallError('unavailable', isRead || !signal.aborted
+      ? t('the server cannot be reached')
+      : t('The server has not responded. Check whether the change was made before you repeat it.'));
+  } finally {
+    reads.delete(cancellation);
   }
-  const answer = await response.json().catch(() => ({}));
-  if (response.headers.get('Roster-Stale') === 'true') noteStale();
   // A wrong password does not end the session.
   if (response.status === 401 && login === logins && !path.startsWith('/roster.v1.Auth/')) publish('unauthenticated');
   // Errors without a message come from a proxy.
@@ -156,8 +158,38 @@ let watched = null;
 /** Whether the page may have missed events. */
 let isBroken = false;
 
+/** The server sends a tick every second. */
+const SILENT_MS = 5000;
+
+/** When the last event came, and when the page last began to wait for one. */
+let heardMs = performance.now();
+let awaitedMs = heardMs;
+let connectedMs = heardMs;
+
+/** What the last tick has said about the cluster. */
+let cluster = {};
+
+/**
+ * How far the page can be trusted. `silentMs` is the age of its data if the server has stopped responding, and else 0.
+ * @returns {{ silentMs: number, members?: number, missing?: number, stale?: boolean }}
+ */
+export function freshness() {
+  const nowMs = performance.now();
+  const oldestMs = Math.min(heardMs, ...reads.values());
+  const isSilent = source !== null && nowMs - Math.max(oldestMs, awaitedMs) > SILENT_MS;
+  return { ...cluster, silentMs: isSilent ? nowMs - oldestMs : 0 };
+}
+
+// A connection can break without an error, and the next one may reach another member.
+setInterval(() => {
+  if (!source || performance.now() - Math.max(heardMs, connectedMs) <= SILENT_MS) return;
+  isBroken = true;
+  connect();
+}, 1000);
+
 /** Receives the events of one service or, with null, of all. */
 export function listen(service) {
+  if (!watched) awaitedMs = heardMs = performance.now();
   watched = { service };
   connect();
 }
@@ -179,17 +211,24 @@ function connect() {
   const query = service ? `?${new URLSearchParams({ namespace: service.namespace, group: service.group, service: service.name })}` : '';
   const opened = new EventSource(`${root}/ui/events${query}`);
   source = opened;
+  connectedMs = performance.now();
   opened.addEventListener('open', () => {
-    if (isBroken) publish('connected');
+    heardMs = performance.now();
+    if (!isBroken) return;
     isBroken = false;
+    // These may wait on a connection that is lost. Each page reads again.
+    reads.forEach((startMs, read) => heardMs - startMs > SILENT_MS && read.abort());
+    publish('connected');
   });
   opened.addEventListener('change', () => publish('change'));
-  opened.addEventListener('tick', () => publish('tick'));
+  opened.addEventListener('tick', ({ data }) => {
+    heardMs = performance.now();
+    const wasStale = cluster.stale;
+    cluster = JSON.parse(data);
+    publish(wasStale && !cluster.stale ? 'connected' : 'tick');
+  });
   opened.addEventListener('error', () => {
     if (source !== opened) return;
-    // The server also ends the stream when users change. Then it still answers, and the next stream works.
-    if (isBroken) publish('disconnected');
-    else send('/health/live', {}).catch((error) => error.code === 'unavailable' && isBroken && publish('disconnected'));
     isBroken = true;
     // The browser connects again by itself, but not after an answer that is no stream of events.
     if (opened.readyState !== EventSource.CLOSED) return;
@@ -201,6 +240,7 @@ function connect() {
 // A hidden page needs no events. Browsers open only about six connections to one server, for all their tabs together.
 document.addEventListener('visibilitychange', () => {
   isBroken = isBroken || document.hidden;
+  awaitedMs = performance.now();
   connect();
 });
 
@@ -209,18 +249,18 @@ export const MAX_PAGE_SIZE = 1000;
 
 /** Calls whose cost grows with the registry. A page rests after each, for a multiple of the time that it took. */
 const COSTLY = ['Config/ListListeners', 'Config/CountListeners',
-  'Overview/ListReachedServices', 'Registry/Search', 'Operator/ListClients', 'Operator/GetClient'];
+  'Overview/ListReachedServices', 'Registry/Search', 'Operator/ListClients', 'Operator/GetClient', 'Drains/Rehearse'];
 const BUSY_MS = 100;
 const REST_FACTOR = 20;
 const MAX_REST_MS = 10_000;
 
 /** Fields that only search or page a list. While they change, the list stays on the screen. */
-const REFINEMENTS = ['text', 'dataIdPrefix', 'after', 'pageToken', 'pageSize'];
+const REFINEMENTS = ['text', 'dataIdPrefix', 'after', 'pageToken', 'pageSize', 'pageNumber', 'order', 'descending'];
 
 /**
  * The answer to a call as { data, error, reload, request }. It is read again after each change or, with 'tick', every second; not with
  * 'never', and with 'once' only until it has succeeded. A null request makes no call.
- * The data never belongs to another namespace or subject.
+ * The data never belongs to another namespace or subject. A denied call is not repeated, since the audit log records it.
  *
  * @param {string} method
  * @param {object | null} request
@@ -236,6 +276,7 @@ export function useCall(method, request = {}, when = 'change', how = call) {
     let restsUntilMs = 0;
     let timer = 0;
     let data;
+    let failure;
     const load = async () => {
       if (isRunning) {
         isDue = true;
@@ -245,14 +286,16 @@ export function useCall(method, request = {}, when = 'change', how = call) {
       const startMs = performance.now();
       try {
         data = await how(method, request);
+        failure = undefined;
         if (isOpen) setState({ subject, request, data, reload: load });
       } catch (error) {
+        failure = error.code;
         if (isOpen) setState({ subject, request, data, error, reload: load });
       }
       const endMs = performance.now();
       restsUntilMs = endMs + Math.min(REST_FACTOR * (endMs - startMs), MAX_REST_MS);
       isRunning = false;
-      if (isDue && isOpen) {
+      if (isDue && isOpen && failure !== 'permission_denied') {
         isDue = false;
         load();
       }
@@ -266,8 +309,9 @@ export function useCall(method, request = {}, when = 'change', how = call) {
     const repeat = COSTLY.includes(method) || request.pageSize === MAX_PAGE_SIZE ? loadAfterRest : load;
     load();
     const stop = onEvent((event) => {
-      if (when === 'never' || (when === 'once' && (data || isRunning))) return;
-      if (event === 'change' || event === 'connected' || (event === 'tick' && when !== 'change')) repeat();
+      if (when === 'never' || failure === 'permission_denied' || (when === 'once' && (data || isRunning))) return;
+      if (event === 'connected') load();
+      if (event === 'change' || (event === 'tick' && (when !== 'change' || failure === 'unavailable'))) repeat();
     });
     return () => {
       isOpen = false;

@@ -6,6 +6,7 @@ import { html, render, useEffect, useState } from './preact.js';
 import { forgetCalls, listen, logIn, logOut, onEvent, session, stopListening } from './api.js';
 import { CredentialWarnings, showWarnings } from './credential-warnings.js';
 import { access, Action, Badge, Commands, Failure, Form, may, mayEverywhere, Progress } from './parts.js';
+import { Freshness } from './freshness.js';
 import { NamespaceSelector } from './namespace-selector.js';
 import { QuickFind } from './quick-find.js';
 import { href, namespace, parameters, segments } from './route.js';
@@ -97,7 +98,9 @@ function useRoute() {
 function Login({ onLogin }) {
   const submit = async ({ user, password }) => {
     await logIn(user, password);
-    onLogin();
+    await onLogin().catch((error) => Promise.reject(error.code === '403'
+      ? new Error(t('The password is right, but this account has no permission. Ask an operator for one.'))
+      : error));
   };
   return html`<main class="login" tabindex="-1"><section class="card"><h1><img src="icon.svg" alt="" />Roster</h1>
     <${SignOn} />
@@ -136,34 +139,22 @@ const Breadcrumb = ({ list, title, name }) => html`<nav class="breadcrumb" aria-
 function App() {
   const route = useRoute();
   const [state, setState] = useState('starting');
-  const [isConnected, setConnected] = useState(true);
-  const [isStale, setStale] = useState(false);
   const [error, setError] = useState(null);
   const start = async () => {
-    try {
-      Object.assign(access, { namespaces: [], configGrants: undefined }, await session());
-      keepDraftsOf(access.user);
-      setState('ready');
-      setError(null);
-    } catch (failure) {
-      if (state === 'starting') setError(failure);
-    }
+    Object.assign(access, { namespaces: [], configGrants: undefined }, await session());
+    keepDraftsOf(access.user);
+    setState('ready');
+    setError(null);
   };
   useEffect(() => {
-    start();
-    return onEvent((event) => {
-      if (event === 'unauthenticated') setState('login');
-      if (event === 'connected') setConnected(true);
-      if (event === 'disconnected') setConnected(false);
-      if (event === 'stale' || event === 'current') setStale(event === 'stale');
-    });
+    start().catch(setError);
+    return onEvent((event) => event === 'unauthenticated' && setState('login'));
   }, []);
   const [name, ...rest] = route;
   const service = name === 'service' ? { namespace: rest[0], group: rest[1], name: rest[2] } : null;
   useEffect(() => {
-    if (state !== 'ready') return undefined;
-    listen(service);
-    return stopListening;
+    if (state === 'ready') listen(service && may('read', { ...service, name: service.name ?? '' }) ? service : null);
+    else stopListening();
   }, [state, JSON.stringify(service)]);
 
   if (state === 'login') return html`<${Login} onLogin=${start} />`;
@@ -198,8 +189,7 @@ function App() {
       ? html`<${Breadcrumb} list=${current} title=${title} name=${rest.at(-1)} />`
       : html`<${SectionPages} pages=${section.pages} current=${current} />`)}
     <main id="content" tabindex="-1">
-      ${!isConnected && html`<div class="notice" role="status">${t('The connection to the server is broken. The page shows the last known data and reconnects automatically.')}</div>`}
-      ${isStale && html`<div class="notice" role="status">${t('This member has no quorum or is behind its leader. The page may be stale.')}</div>`}
+      <${Freshness} />
       <${Page} key=${[namespace(), ...route].join('/')} path=${rest} service=${service} />
       <${Commands} />
       <${Progress} />

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The registrations of a service as rows, and the writes that depend on what a row has shown.
-import { call } from './api.js';
+import { call, MAX_PAGE_SIZE } from './api.js';
 import { t } from './text.js';
 
 /**
@@ -52,12 +52,9 @@ export const pairs = (entries) => Object.entries(entries).filter(([, value]) => 
 export const overrideText = ({ enabled, weight, metadata = {} }) =>
   [...pairs({ enabled, weight }), ...pairs(metadata)].join(' ');
 
-/** @param {Service} service @returns {Promise<Row[]>} */
-export async function readRows(service) {
-  /** @type {{ claims?: Claim[] }} */
-  const { claims = [] } = await call('Operator/ListClaims', { service });
-  return claims.map(rowOf);
-}
+/** The request for some instances as they are now. @param {Service} service @param {Row[]} rows */
+export const requestFor = (service, rows) => (
+  { service, pageSize: MAX_PAGE_SIZE, instances: rows.map((row) => row.instanceKey) });
 
 /**
  * The server rejects the request if it would replace a value that the row has not shown.
@@ -92,11 +89,17 @@ export async function removeOverride(service, shown) {
 }
 
 /** Sends only the fields that are filled in. @param {Service} service @param {Row} shown @param {Fields} fields */
-export async function change(service, shown, { weight, key, value }) {
-  if (!key && (value || !weight)) throw new Error(t('Enter a weight, or a metadata key with its value.'));
+export async function change(service, shown, fields) {
+  const [weight, key, value] = [fields.weight, fields.key.trim(), fields.value.trim()];
+  if (!key && (value || fields.removes || !weight)) throw new Error(t('Enter a weight, or a metadata key with its value.'));
+  if (fields.removes && value) throw new Error(t('Leave the value empty to remove the key.'));
+  if (fields.removes && !Object.hasOwn(shown.overridden.metadata ?? {}, key)) {
+    throw new Error(t('No override has set {0}. Only the application can remove a key that it registers.', key));
+  }
   await call('Operator/SetOverride', {
     ...editOf(service, shown),
     weight: weight ? Number(weight) : undefined,
-    addedMetadata: key ? { [key]: value } : undefined,
+    addedMetadata: key && !fields.removes ? { [key]: value } : undefined,
+    removedMetadata: fields.removes ? [key] : undefined,
   });
 }

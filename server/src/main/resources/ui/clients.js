@@ -12,18 +12,20 @@ const clientAddress = (client) => (client.reportedIp ? t('{0} via {1}', client.r
 
 export function Clients() {
   const filter = useFilter(PAGE);
-  const { data, error, request } = useCall('Operator/ListClients', { namespace: namespace() || undefined, pageSize: filter.pageSize, pageToken: filter.after, allServers: true }, 'tick');
+  const text = filter.get('filter');
+  const search = { text, onInput: (value) => filter.set('filter')({ target: { value } }) };
+  const { data, error, request } = useCall('Operator/ListClients', { namespace: namespace() || undefined, text: text || undefined, pageSize: filter.pageSize, pageToken: filter.after, allServers: true }, 'tick');
   const rows = (data?.clients ?? []).map((client) => ({ ...client, key: `${client.clientId} ${client.server}` }));
   return html`<div class="head"><h1>${t('Clients')}</h1></div><section class="card"><${Failure} error=${error ?? incomplete(data)} />
     ${data && namespace()
       && html`<p class="soft">${t('These clients register or subscribe to services in {0}. Their counts cover all namespaces.', namespace())}</p>`}
-    ${data && html`<${Table} caption=${t('Clients')} ...${filter.paging(data.nextPageToken, request)} rows=${rows} empty=${t('There is no client.')} columns=${[
+    ${data && html`<${Table} caption=${t('Clients')} ...${filter.paging(data.nextPageToken, request)} search=${search} rows=${rows} empty=${t('There is no client.')} columns=${[
       [t('Client'), (row) => html`<a class="mono" href=${href(`client/${encodeURIComponent(row.clientId)}`)}>${row.clientId}</a>`],
       [t('Address'), (row) => html`<span class="mono">${clientAddress(row)}</span>`],
       [t('Application'), (row) => row.app],
       [t('Protocol'), (row) => row.protocol],
       [t('Library'), (row) => row.sdk],
-      [t('Server'), (row) => row.server ?? t('this server')],
+      [t('Server'), (row) => (row.protocol === 'persistent' ? t('all') : row.server ?? t('this server'))],
       [t('Instances'), (row) => count(row.registrations), 'number'],
       [t('Subscriptions'), (row) => count(row.subscriptions), 'number'],
       [t('Last message'), (row) => (row.disconnectedForMs ? html`<span class="bad">${t('connection lost {0} ago', duration(row.disconnectedForMs))}</span>` : t('{0} ago', duration(row.idleMs))), '', (row) => row.disconnectedForMs ?? row.idleMs ?? 0],

@@ -47,8 +47,8 @@ async function createEditor(parent) {
 /**
  * Edits a text and keeps its line endings.
  * @param {{ value: string, syntax: string, problem?: Problem, readOnly?: boolean,
- *   onChange: (value: string) => void, controls?: { insert?: (text: string) => void } }} props
- *   `controls` receives a function that replaces the selection.
+ *   onChange: (value: string) => void, controls?: { insert?: (text: string) => void, hasCursor?: () => boolean } }} props
+ *   `controls` receives a function that replaces the selection, and one that says whether the user has chosen it.
  */
 export function CodeEditor({ value, syntax, problem, readOnly, onChange, controls = {} }) {
   const element = useRef();
@@ -57,8 +57,10 @@ export function CodeEditor({ value, syntax, problem, readOnly, onChange, control
   const latest = useRef({}).current;
   latest.onChange = onChange;
   controls.insert = (text) => editor?.replaceSelection(text);
+  controls.hasCursor = () => Boolean(editor) && (latest.wasFocused || !value);
   useEffect(() => {
     createEditor(element.current).then((created) => {
+      created.on('focus', () => Object.assign(latest, { wasFocused: true }));
       created.on('changes', (/** @type {unknown} */ source, /** @type {{ origin?: string }[]} */ changes) => {
         if (changes[0].origin === 'setValue') return;
         latest.shown = denormalize(created.getValue(), latest.original);

@@ -6,7 +6,7 @@ import { html, useState } from './preact.js';
 import { call } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
-import { ownRevision, useOperatorCall } from './config-versions.js';
+import { ownRevision, usePermittedCall } from './config-versions.js';
 import { Failure } from './parts.js';
 import { href } from './route.js';
 import { t } from './text.js';
@@ -33,7 +33,7 @@ const DeleteOwn = (props) => html`<${Confirmation} ...${props} content="">
 /** @param {{ config: ConfigState, namespace: string }} props */
 function DeleteOverride({ namespace, ...dialog }) {
   const key = { ...dialog.config.key, namespace };
-  const { data, error, isDenied } = useOperatorCall('Config/Get', { key, stable: true });
+  const { data, error, isDenied } = usePermittedCall('read', 'Config/Get', { key, stable: true });
   return html`<${Confirmation} ...${dialog} content=${data ? data.content ?? '' : null} disabled=${!data && !isDenied}>
     <${Failure} error=${error} />
     <div class="notice">${t('Listeners switch to the content of {0}.', namespace)}

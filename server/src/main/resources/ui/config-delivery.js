@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // What became of the last change of a configuration.
-import { html, useRef, useState } from './preact.js';
+import { html, useState } from './preact.js';
 import { call, lookUp, useCall } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
@@ -23,19 +23,6 @@ import { count, revisionText, t } from './text.js';
 
 const PAUSE_MS = 1500;
 
-/**
- * Polls the summary. It stops at a denial, since each one is written to the audit log.
- * @param {object} request
- * @returns {import('./poll.js').Polled<Summary | undefined>}
- */
-function useSummary(request) {
-  const isDenied = useRef(false);
-  return usePoll(async () => (isDenied.current ? undefined : call('Config/GetDelivery', request).catch((error) => {
-    isDenied.current = error.code === 'permission_denied';
-    if (!isDenied.current) throw error;
-  })), PAUSE_MS);
-}
-
 /** The sentences about the listeners that have not rejected it. @param {Summary} summary */
 const sentencesOf = (summary) => [
   summary.applied && t('Applied: {0}.', count(summary.applied)),
@@ -55,10 +42,11 @@ const sentencesOf = (summary) => [
  * @param {{ config: ConfigState, version: Version, isNew: boolean, children?: unknown }} props
  */
 function Outcome({ config: { key }, version, isNew, children }) {
-  const { data, error } = useSummary({ key, gray: version.gray });
+  const { data, error } = usePoll(() => call('Config/GetDelivery', { key, gray: version.gray }), PAUSE_MS);
   const revision = revisionText(version.revision);
   const name = version.gray ? t('Gray version {0}', version.gray) : t('Revision {0}', revision);
   // A member that lags behind, or is ahead, counts another version.
+  /** @type {Summary | undefined} */
   const summary = isInherited(key, version) || data?.revision === version.revision ? data : undefined;
   if (error) return html`<p class="warn">${t('{0}: the state of its listeners is unknown.', name)}</p>`;
   if (!summary) return null;

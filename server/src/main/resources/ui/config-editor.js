@@ -42,7 +42,7 @@ function useCheck(key, draft) {
     .then(({ check = {} }) => ({ check }), (error) => ({ problem: problemOf(error), code: error.code }))
     .then((found) => latest.current === request && setResult({ ...found, request }));
   useEffect(() => {
-    const isDue = content !== base.content && content.trim() && content.length <= MAX_LIVE_CHECK_LENGTH;
+    const isDue = mayWrite(key) && content !== base.content && content.trim() && content.length <= MAX_LIVE_CHECK_LENGTH;
     const timer = isDue && result.code !== 'permission_denied' ? setTimeout(run, CHECK_DELAY_MS) : undefined;
     return () => clearTimeout(timer);
   }, [request]);
@@ -109,7 +109,7 @@ export function Editor({ config, onPublished }) {
         <span class="config-editing"><span class="soft">${key.namespace}/</span><strong>${key.dataId}</strong></span>
         <label class="inline">${t('Type')}<select value=${shown.type}
           disabled=${isReadOnly} onChange=${onType}>
-          ${[...new Set(['', ...TYPES, shown.type])].map((each) => (
+          ${[...new Set([chosenType(shown.base), ...TYPES, shown.type])].map((each) => (
             html`<option value=${each}>${each || t('automatic')}</option>`))}</select></label>
         <span class=${note ? 'good' : 'soft'} role="status">
           ${isReadOnly && `${t('You may only read this configuration.')} `}
@@ -118,8 +118,8 @@ export function Editor({ config, onPublished }) {
         <${Action} disabled=${!draft} question=${t('Your unpublished changes are lost.')} run=${() => save(null)}>
           ${t('Discard')}<//>
         ${!isReadOnly && !shown.base.encryptedDataKey
-          && html`<${Seal} configKey=${key} onSealed=${(/** @type {string} */ sealed) => controls.insert(sealed)} />`}
-        <${Action} run=${run}>${t('Check')}<//>
+          && html`<${Seal} configKey=${key} hasCursor=${() => controls.hasCursor()} onSealed=${(/** @type {string} */ sealed) => controls.insert(sealed)} />`}
+        ${!isReadOnly && html`<${Action} run=${run}>${t('Check')}<//>`}
         <button type="button" aria-expanded=${isComparing} onClick=${() => setComparing(!isComparing)}>
           ${t('Changes')}</button>
         <button type="button" class=${config.canary ? '' : 'main'}

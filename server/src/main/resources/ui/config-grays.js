@@ -6,7 +6,7 @@ import { html, useLayoutEffect, useState } from './preact.js';
 import { call, CallError } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReplaceDialog } from './config-review.js';
-import { useContent, useOperatorCall } from './config-versions.js';
+import { useContent, usePermittedCall } from './config-versions.js';
 import { Difference } from './difference.js';
 import { Action, Table } from './parts.js';
 import { number, revisionText, t } from './text.js';
@@ -47,7 +47,7 @@ export function GrayFields({ configKey, content, replaced, onChange }) {
     onChange({ gray, rule: kinds[kind].complete.test(value) ? rule : undefined });
   }, [fields, replaced]);
   /** @type {import('./config-listeners.js').Listener[]} */
-  const listeners = useOperatorCall('Config/ListListeners', { key: configKey }, 'once').data?.listeners ?? [];
+  const listeners = usePermittedCall('write', 'Config/ListListeners', { key: configKey }, 'once').data?.listeners ?? [];
   /** @type {Record<string, string[]>} */
   const offered = {
     label: listeners.filter((each) => each.app).map((each) => `app=${each.app}`),

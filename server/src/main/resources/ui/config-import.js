@@ -3,17 +3,18 @@
 
 // The dialog that previews and imports a file of configurations.
 import { html, useRef, useState } from './preact.js';
-import { call } from './api.js';
+import { call, lookUp, useCall } from './api.js';
 import { Checked, hasWarnings, Warnings } from './config-check.js';
 import { nameOf, Outcome, SelectedNamespace, WarningCount } from './config-parts.js';
 import { warningsOf } from './config-warnings.js';
-import { Action, Badge, Dialog, Form, reveal, Table } from './parts.js';
+import { Difference } from './difference.js';
+import { Action, Badge, Dialog, Failure, Form, reveal, Table } from './parts.js';
 import { fromServer, t } from './text.js';
 
 /**
  * @typedef {{key: import('./config-parts.js').ConfigKey, effect?: keyof effects, problem?: string, check?: object,
  *   codedProblem?: Parameters<typeof fromServer>[1], endsRollout?: boolean, md5?: string,
- *   deleted?: boolean, writeWarnings?: {warnings?: string[]}}} Imported
+ *   deleted?: boolean, rejected?: boolean, content?: string, writeWarnings?: {warnings?: string[]}}} Imported
  * @typedef {{configs?: Imported[], plan: string, refused?: boolean, warnings?: string[], leftOut?: string[]}} DryRun
  */
 
@@ -26,24 +27,35 @@ const effects = {
   EFFECT_UNCHANGED: t('unchanged'),
 };
 
-/** @param {Imported} config */
-function effectOf({ effect, deleted }) {
+/** @type {(config: Imported, isRefused?: boolean) => string} */
+function effectOf({ effect, deleted, rejected }, isRefused) {
+  if (rejected) return t('cannot be imported');
   if (deleted) return t('was deleted, skipped');
+  if (isRefused && effect === 'EFFECT_SKIPPED') return t('exists already with other content');
   return effect ? effects[effect] : t('left out');
 }
 
 /** @param {Imported} config */
 const isChange = ({ effect }) => ['EFFECT_ADDED', 'EFFECT_REPLACED'].includes(effect ?? '');
 
-/** @type {import('./table.js').Column<{config: Imported}>[]} */
-const columns = [
+/** What the file would change in the present content. @param {{config: Imported}} props */
+function Changes({ config: { key, content } }) {
+  const [isOpen, setOpen] = useState(false);
+  const { data, error } = useCall('Config/Get', isOpen ? { key, stable: true } : null, 'never', lookUp);
+  return html`<details onToggle=${() => setOpen(true)}><summary>${t('Changes')}</summary><${Failure} error=${error} />
+    ${data && html`<${Difference} before=${data.content ?? ''} after=${content} />`}</details>`;
+}
+
+/** @type {(isRefused?: boolean) => import('./table.js').Column<{config: Imported}>[]} */
+const columnsOf = (isRefused) => [
   [t('Name (data ID)'), ({ config }) => config.key.dataId],
   [t('Group'), ({ config }) => config.key.group],
-  [t('Effect'), ({ config }) => html`${effectOf(config)}
+  [t('Effect'), ({ config }) => html`${effectOf(config, isRefused)}
     ${config.endsRollout && html` <${Badge} kind="warn">${t('The running rollout ends.')}<//>`}`],
-  [t('Problem'), ({ config }) => html`<span class="bad">${fromServer(config.problem, config.codedProblem)}</span>
+  [t('Details'), ({ config }) => html`<span class="bad">${fromServer(config.problem, config.codedProblem)}</span>
     ${isChange(config) && html`<div class="config-check"><${Checked} check=${config.check} />
-      <${Warnings} ...${config.writeWarnings} /></div>`}`],
+      <${Warnings} ...${config.writeWarnings} /></div>`}
+    ${config.content !== undefined && html`<${Changes} config=${config} />`}`],
 ];
 
 /** @type {(file: File) => Promise<string>} */
@@ -68,6 +80,9 @@ function Preview({ request, result, onDone }) {
   const force = configs.some((each) => each.problem);
   const changes = configs.filter(isChange).length;
   const warned = configs.filter((each) => each.problem || each.endsRollout || hasWarnings(each.writeWarnings));
+  const obstacle = result.refused
+    ? t('Nothing can be imported, because some configurations already exist. Choose to skip or replace them.')
+    : configs.some((each) => each.rejected) && t('Nothing can be imported until you have corrected or removed the marked configurations in the file.');
   const publish = () => call('Config/Import', { ...request, force, expectedPlan: result.plan })
     .then(() => onDone(t('Imported into {0}: {1} of {2}.', request.namespace, changes, configs.length)), setError);
   if (error?.code === 'aborted') {
@@ -77,11 +92,11 @@ function Preview({ request, result, onDone }) {
   if (error) return html`<${Outcome} error=${error} />`;
   return html`<${Warnings} ...${result} />
     ${configs.length > 1 && html`<${WarningCount} configs=${warned.length} />`}
-    <${Table} caption=${t('Preview')} columns=${columns} filter=${false}
+    <${Table} caption=${t('Preview')} columns=${columnsOf(result.refused)} filter=${false}
       rows=${configs.map((config) => ({ key: nameOf(config.key), config }))} />
     ${leftOut.map((entry) => html`<p class="soft">${t('Left out: {0}', entry)}</p>`)}
-    ${result.refused
-      ? html`<p class="bad" role="status" ref=${reveal}>${t('Nothing can be imported, because some configurations already exist. Choose to skip or replace them.')}</p>`
+    ${obstacle
+      ? html`<p class="bad" role="status" ref=${reveal}>${obstacle}</p>`
       : html`<${Action} confirms main=${!force && !configs.some((each) => each.endsRollout)} run=${publish}>
         ${force ? t('Publish anyway') : t('Import')}<//>`}`;
 }
@@ -108,7 +123,7 @@ export function Import({ onClose, onDone }) {
     await addWarnings(result);
     if (edit === edits.current) setPreview({ request, result });
   };
-  return html`<${Dialog} title=${t('Import configurations')} namespace=${preview?.request.namespace} onClose=${onClose}>
+  return html`<${Dialog} wide=${Boolean(preview)} title=${t('Import configurations')} namespace=${preview?.request.namespace} onClose=${onClose}>
     <p class="soft">${t('The file is an export of this console or of Nacos, or a database dump of Nacos.')}
       ${' '}${t('All its configurations are published together, or none.')}</p>
     <div class="config-form" onInput=${discard}><${Form} secondary submit=${submit} button=${t('Preview')}>

@@ -6,7 +6,7 @@ import { html } from './preact.js';
 import { incomplete } from './api.js';
 import { mayWrite } from './config-parts.js';
 import { ReachedServices } from './config-services.js';
-import { useOperatorCall } from './config-versions.js';
+import { usePermittedCall } from './config-versions.js';
 import { appText, nameText } from './listener-name.js';
 import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
@@ -23,7 +23,7 @@ import { count, number, revisionText, t } from './text.js';
 
 const MAX_NAMED = 20;
 
-const Denied = () => html`<p class="soft">${t('Only operators of this configuration can see its listeners.')}</p>`;
+const Denied = () => html`<p class="soft">${t('Only users who may change this configuration can see its listeners.')}</p>`;
 
 /** @param {Listener} listener */
 function connectionOf({ address: ip, port, reportedIp }) {
@@ -76,7 +76,7 @@ const columns = [
 
 /** @param {{ config: ConfigState }} props */
 export function Listeners({ config }) {
-  const { data, error, isDenied } = useOperatorCall('Config/ListListeners', { key: config.key });
+  const { data, error, isDenied } = usePermittedCall('write', 'Config/ListListeners', { key: config.key });
   /** @type {Listener[]} */
   const listeners = data?.listeners ?? [];
   const rows = listeners.map((each, index) => ({ ...each, key: `${each.address} ${index}` }));
@@ -105,7 +105,7 @@ export function Listeners({ config }) {
  * @param {{ config: ConfigState, mode: 'all' | 'canary' | 'gray' | 'delete', gray?: string, rule?: GrayRule }} props
  */
 export function Recipients({ config, mode, gray, rule }) {
-  const { data, error, isDenied } = useOperatorCall('Config/ListListeners', { key: config.key, rule }, 'once');
+  const { data, error, isDenied } = usePermittedCall('write', 'Config/ListListeners', { key: config.key, rule }, 'once');
   /** @type {Listener[]} */
   const listeners = data?.listeners ?? [];
   const kept = config.grays.filter((each) => mode !== 'delete' && each.gray !== gray).map((each) => each.gray);

@@ -3,7 +3,7 @@
 
 // What the actions on the list of configurations share.
 import { html, useEffect, useRef } from './preact.js';
-import { access, Failure, NamespaceField } from './parts.js';
+import { access, Failure, includes, NamespaceField } from './parts.js';
 import { namespace } from './route.js';
 import { t } from './text.js';
 
@@ -18,15 +18,19 @@ import { t } from './text.js';
 export const nameOf = ({ group, dataId }) => `${group}/${dataId}`;
 
 /**
- * Whether to offer a change of a configuration, of some in a namespace, or of any.
+ * Whether the user has a role for a configuration, for some in a namespace, or for any.
+ * @param {'read' | 'write' | 'operate'} role
  * @param {Partial<ConfigKey>} key
  */
-export function mayWrite({ namespace: id, group, dataId } = {}) {
+export function mayConfig(role, { namespace: id, group, dataId } = {}) {
   const { configGrants } = /** @type {{configGrants?: {role: string, namespace: string, prefix: string}[]}} */ (access);
-  return configGrants?.some((grant) => grant.role !== 'read'
+  return configGrants?.some((grant) => includes(grant, role)
     && (!id || ['*', id].includes(grant.namespace))
     && (!dataId || `${group}/${dataId}`.startsWith(grant.prefix))) ?? false;
 }
+
+/** @param {Partial<ConfigKey>} [key] */
+export const mayWrite = (key) => mayConfig('write', key);
 
 /** @param {Configuration[]} configs */
 export const namespacesOf = (configs) => [...new Set(configs.map(({ key }) => key.namespace))];

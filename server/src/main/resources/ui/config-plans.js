@@ -35,7 +35,7 @@ const ignoring = (code) => (error) => (error.code === code ? undefined : Promise
 const stableOf = (key) => call('Config/Get', { key, stable: true }).catch(ignoring('not_found'));
 
 /** @type {(key: ConfigKey) => Promise<Audience | undefined>} */
-const audienceOf = (key) => call('Config/ListListeners', { key }).catch(ignoring('permission_denied'));
+const audienceOf = async (key) => (mayWrite(key) ? call('Config/ListListeners', { key }) : undefined);
 
 /** @param {Configuration} [config] */
 const isSealed = (config) => config?.content?.includes('roster-sealed.v1.');
@@ -148,6 +148,7 @@ export async function planCopy(from, namespace) {
   if (isEncrypted && !source.encryptedDataKey) {
     return { ...comparison, error: new Error(t('The target is encrypted, so it cannot be overwritten with plain text.')) };
   }
+  if (!mayWrite(key)) return { ...comparison, error: new Error(t('You may only read this configuration.')) };
   const request = publication(source, key, target);
   /** @param {string} message */
   const run = async (message) => {

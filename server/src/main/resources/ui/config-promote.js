@@ -14,20 +14,45 @@ import { t } from './text.js';
 /** @import { Hunk } from './lines.js' */
 
 /** The key of a line in YAML, JSON, TOML or properties, with its indentation. @param {string} line */
-const keyOf = (line) => /^[^:=]*/.exec(line)?.[0];
+const keyOf = (line) => /^[^:=]*/.exec(line)?.[0] ?? '';
 
-/** Changed values in adjacent lines become separate choices. @type {(hunk: Hunk, old: string[]) => Hunk[]} */
-function split(hunk, old) {
-  const parts = [];
-  let { start } = hunk;
-  let taken = 0;
-  while (start < hunk.end && taken < hunk.lines.length && keyOf(old[start]) === keyOf(hunk.lines[taken])) {
-    parts.push({ start, end: start + 1, lines: [hunk.lines[taken]] });
-    start += 1;
-    taken += 1;
+/** Entries with the lines that are indented below them. @param {string[]} lines @returns {string[][]} */
+function entriesOf(lines) {
+  /** @param {string} line */
+  const depth = (line) => line.search(/\S|$/);
+  /** @type {string[][]} */
+  const entries = [];
+  for (const line of lines) {
+    const last = entries.at(-1);
+    if (last && (depth(line) > depth(last[0]) || /^\s*[\]}]/.test(line))) last.push(line);
+    else entries.push([line]);
   }
-  const rest = { start, end: hunk.end, lines: hunk.lines.slice(taken) };
-  return start < hunk.end || rest.lines.length ? [...parts, rest] : parts;
+  return entries;
+}
+
+/**
+ * Changes in adjacent lines become separate choices. Lines with the same key belong together, and the others in order.
+ * @type {(hunk: Hunk, old: string[]) => Hunk[]}
+ */
+function split(hunk, old) {
+  const before = old.slice(hunk.start, hunk.end);
+  /** @type {Hunk[]} */
+  const parts = [];
+  let [start, taken] = [hunk.start, 0];
+  /** @type {(removed: number, added: number) => void} */
+  const take = (removed, added) => {
+    parts.push({ start, end: start + removed, lines: hunk.lines.slice(taken, taken + added) });
+    start += removed;
+    taken += added;
+  };
+  for (const other of hunksOf(before.map(keyOf), hunk.lines.map(keyOf))) {
+    while (start < hunk.start + other.start) take(1, 1);
+    const removed = entriesOf(before.slice(other.start, other.end));
+    const added = entriesOf(hunk.lines.slice(taken, taken + other.lines.length));
+    for (let i = 0; i < Math.max(removed.length, added.length); i++) take(removed[i]?.length ?? 0, added[i]?.length ?? 0);
+  }
+  while (start < hunk.end) take(1, 1);
+  return parts;
 }
 
 /** Every line gets the target's ending, so that no choice joins two lines. @param {Draft} draft */

@@ -7,7 +7,7 @@ import { call } from './api.js';
 import { Verdict, Warnings } from './config-check.js';
 import { GrayFields } from './config-grays.js';
 import { Recipients } from './config-listeners.js';
-import { nameOf } from './config-parts.js';
+import { mayConfig, nameOf } from './config-parts.js';
 import { Review } from './config-review.js';
 import { chosenType, isInherited, ownRevision } from './config-versions.js';
 import { useWarnings } from './config-warnings.js';
@@ -96,7 +96,7 @@ export function PublishDialog({ config, draft, onDone, onClose }) {
     ${maySkip && html`<label class="inline">
       <input type="checkbox" checked=${force} onChange=${() => setForce(!force)} />${t('Skip the check')}</label>`}
     <fieldset class="row"><legend>${t('Who gets it')}</legend>
-      ${Object.entries(modes).map(([id, { label }]) => html`<label class="inline">
+      ${Object.entries(modes).filter(([id]) => id !== 'canary' || mayConfig('operate', key)).map(([id, { label }]) => html`<label class="inline">
         <input type="radio" name="mode" checked=${mode === id} onChange=${() => setMode(id)} />${label}</label>`)}
     </fieldset>
     ${mode === 'canary' && html`<${RolloutFields} />`}

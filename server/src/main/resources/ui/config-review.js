@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The confirmation of each change of a configuration: the diff, the recipients and a reason.
-import { html, useState } from './preact.js';
+import { html, useRef, useState } from './preact.js';
 import { CallError } from './api.js';
 import { Warnings } from './config-check.js';
 import { Recipients } from './config-listeners.js';
@@ -10,6 +10,7 @@ import { ownRevision, useContent } from './config-versions.js';
 import { useWarnings } from './config-warnings.js';
 import { Difference } from './difference.js';
 import { Dialog, Failure, reveal } from './parts.js';
+import { useSubmission } from './submission.js';
 import { t } from './text.js';
 
 /** @import { ConfigState, Version } from './config-versions.js' */
@@ -26,31 +27,33 @@ import { t } from './text.js';
 export function Review({
   config, title, base, after, button, disabled, outdated, keepsStable, submit, onClose, children,
 }) {
-  const [{ isRunning, error }, setState] = useState({});
+  const { isRunning, error, run } = useSubmission();
+  const form = useRef();
   const [mayForce, setMayForce] = useState(false);
   /** @param {SubmitEvent & { target: HTMLFormElement }} event */
-  const onSubmit = async (event) => {
+  const onSubmit = (event) => {
     event.preventDefault();
-    if (isRunning) return;
-    setState({ isRunning: true });
-    try {
-      await submit(/** @type {Record<string, string>} */ (Object.fromEntries(new FormData(event.target))));
-      onClose();
-    } catch (failure) {
-      setState({ error: failure });
-      if (failure instanceof CallError && failure.coded?.code === 'FIRST_SEALED_VALUE') setMayForce(true);
-    }
-    config.reload();
+    run(async () => {
+      try {
+        await submit(/** @type {Record<string, string>} */ (Object.fromEntries(new FormData(event.target))));
+        onClose();
+      } catch (failure) {
+        if (failure instanceof CallError && failure.coded?.code === 'FIRST_SEALED_VALUE') setMayForce(true);
+        throw failure;
+      } finally {
+        config.reload();
+      }
+    });
   };
   const endsRollout = config.canary && !keepsStable;
   const isStale = !isRunning && (Boolean(outdated) || base.revision !== config.stable.revision);
   return html`<${Dialog} wide title=${title} namespace=${config.key.namespace} onClose=${onClose}>
-    <form class="config-stack" onSubmit=${onSubmit}>
+    <form class="config-stack" ref=${form} onSubmit=${onSubmit}>
       ${endsRollout && html`<div class="notice">${t('This ends the running canary rollout.')}</div>`}
       ${typeof after === 'string' && html`<${Difference} before=${base.content} after=${after} />`}
       <label>${t('Reason')}<input name="message" maxlength="1024" /></label>
       ${children}
-      <${Failure} error=${error?.message !== outdated && error} />
+      <${Failure} error=${error?.message !== outdated && error} place=${form.current} />
       ${mayForce && html`<label class="inline"><input type="checkbox" name="force" />${t('Publish anyway')}</label>`}
       ${isStale && html`<div class="notice" role="alert" ref=${reveal}>
         ${outdated || t('The configuration has changed meanwhile. Close this dialog to see the change.')}</div>`}

@@ -5,14 +5,15 @@
 import { html, useState } from './preact.js';
 import { lookUp } from './api.js';
 import { nameOf } from './config-parts.js';
-import { Dialog, Form } from './parts.js';
+import { Action, Dialog, Form } from './parts.js';
 import { t } from './text.js';
 
 /**
  * The plain text never enters the draft, which the browser stores.
- * @param {{configKey: import('./config-versions.js').ConfigKey, onSealed: (sealed: string) => void}} props
+ * @param {{configKey: import('./config-versions.js').ConfigKey, hasCursor: () => boolean,
+ *   onSealed: (sealed: string) => void}} props
  */
-export function Seal({ configKey, onSealed }) {
+export function Seal({ configKey, hasCursor, onSealed }) {
   const [isOpen, setOpen] = useState(false);
   const { namespace } = configKey;
   /** @param {{value: string}} fields */
@@ -21,7 +22,11 @@ export function Seal({ configKey, onSealed }) {
     setOpen(false);
     onSealed(sealed);
   };
-  return html`<button type="button" onClick=${() => setOpen(true)}>${t('Seal a value')}</button>
+  const open = () => {
+    if (!hasCursor()) throw new Error(t('First put the cursor where the value belongs.'));
+    setOpen(true);
+  };
+  return html`<${Action} run=${open}>${t('Seal a value')}<//>
     ${isOpen && html`<${Dialog} title=${t('Seal a value')} namespace=${namespace} onClose=${() => setOpen(false)}>
       <p>${t('The server encrypts the value, and the editor inserts the result at the cursor. It works only in {0}.',
     configKey.dataId)}</p>

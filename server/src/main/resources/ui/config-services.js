@@ -3,7 +3,7 @@
 
 // The services that a change of a configuration reaches.
 import { html } from './preact.js';
-import { useOperatorCall } from './config-versions.js';
+import { usePermittedCall } from './config-versions.js';
 import { silence } from './poll.js';
 import { serviceHref } from './route.js';
 import { count, t } from './text.js';
@@ -20,7 +20,7 @@ function Entry({ service, instances, namespace }) {
 
 /** @param {{ configKey: ConfigKey, rule?: GrayRule, gray?: string, deletion?: boolean, when?: 'tick' | 'once' }} props */
 export function ReachedServices({ configKey: key, rule, gray, deletion, when }) {
-  const { data, error } = useOperatorCall('Overview/ListReachedServices', { key, rule, gray, deletion }, when);
+  const { data, error } = usePermittedCall('write', 'Overview/ListReachedServices', { key, rule, gray, deletion }, when);
   if (error) return html`<p class="warn">${t('The services that a change reaches are unknown.')}</p>`;
   if (!data) return null;
   /** @type {{ services?: Reached[], total?: number, otherListeners?: number }} */

@@ -13,7 +13,7 @@ import { count, t } from './text.js';
 /**
  * A ConfigListenerCounts of the API.
  * @typedef {{ key: ConfigKey, behind?: number, delivered?: number, applied?: number, rejected?: number,
- *   needsRestart?: number, rollingOut?: boolean }} Counts
+ *   needsRestart?: number, rollingOut?: boolean, rolloutPaused?: boolean }} Counts
  * @typedef {{ counts?: Counts, isIncomplete: boolean }} Row
  */
 
@@ -25,6 +25,7 @@ const totalOf = ({ behind = 0, delivered = 0, applied = 0, rejected = 0, needsRe
 function stateOf({ counts, isIncomplete }) {
   if (!counts) return '';
   if (counts.rejected) return html`<${Badge} kind="bad">${t('rejected by {0}', count(counts.rejected))}<//>`;
+  if (counts.rolloutPaused) return html`<${Badge} kind="paused">${t('rollout paused')}<//>`;
   if (counts.rollingOut) return html`<${Badge} kind="warn">${t('rolling out')}<//>`;
   if (counts.needsRestart) return html`<${Badge} kind="warn">${t('may need a restart')}<//>`;
   if (counts.behind) return html`<${Badge} kind="warn">${t('behind')}<//>`;

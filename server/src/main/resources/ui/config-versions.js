@@ -4,6 +4,7 @@
 // Reads the versions of one configuration, from members that may lag behind each other.
 import { useEffect, useRef, useState } from './preact.js';
 import { useCall } from './api.js';
+import { mayConfig } from './config-parts.js';
 import { number } from './text.js';
 
 /** @typedef {{ namespace: string, group: string, dataId: string }} ConfigKey */
@@ -35,21 +36,32 @@ export const ownRevision = (key, version) => (isInherited(key, version) ? '0' : 
 /** The API lists a rollout as a gray version that is named after its steps. @param {Version} version */
 export const isRollout = ({ gray = '' }) => /^rollout(_\d+:[^_]+)+$/.test(gray);
 
+/**
+ * What a rollout publishes has only the name of its author, and without authentication there is none. The address is
+ * that of the rollout's start.
+ * @type {(version: Version, index: number, history: Version[]) => Version}
+ */
+function withOrigin(version, index, history) {
+  const start = !version.author && !version.address && history.slice(index).find((each) => isRollout(each) && !each.removed);
+  return start && [version, history[index - 1]].some((each) => each?.removed && isRollout(each))
+    ? { ...version, address: start.address }
+    : version;
+}
+
 /** Text is the default, and choosing it would turn the check by name off. @param {Version} version */
 export const chosenType = ({ type = '' }) => (type === 'text' ? '' : type);
 
 /**
- * Polls a call that the user's role may not permit. It stops at a denial, since each one is written to the audit log.
+ * Polls a call about a configuration if the user has the role for it. The audit log would record a denial.
+ * @param {'read' | 'write' | 'operate'} role
  * @param {string} method
- * @param {object} request
+ * @param {{ key: ConfigKey } & Record<string, unknown>} request
  * @param {'tick' | 'once'} when a dialog loads only once
  */
-export function useOperatorCall(method, request, when = 'tick') {
-  const [wasDenied, setDenied] = useState(false);
-  const result = useCall(method, wasDenied ? null : request, when);
-  const isDenied = wasDenied || result.error?.code === 'permission_denied';
-  useEffect(() => setDenied(isDenied), [isDenied]);
-  return isDenied ? { isDenied } : result;
+export function usePermittedCall(role, method, request, when = 'tick') {
+  const isPermitted = mayConfig(role, request.key);
+  const result = useCall(method, isPermitted ? request : null, when);
+  return isPermitted ? result : { isDenied: true };
 }
 
 /**
@@ -80,7 +92,8 @@ export function useVersions(key) {
   /**
    * @param {{ versions?: Version[], grays?: Version[], inherited?: Version, overriddenNamespace?: string }} response
    */
-  const accept = ({ versions = [], grays = [], inherited, overriddenNamespace }) => {
+  const accept = ({ versions: stored = [], grays = [], inherited, overriddenNamespace }) => {
+    const versions = stored.map(withOrigin);
     const newest = Math.max(number(versions[0]?.revision), number(inherited?.revision));
     const next = { versions, grays, inherited, overriddenNamespace, newest, atMs: performance.now() };
     setHistory((/** @type {typeof next | null} */ last) => (

@@ -11,7 +11,8 @@ import { Editor } from './config-editor.js';
 import { Grays } from './config-grays.js';
 import { History } from './config-history.js';
 import { Listeners } from './config-listeners.js';
-import { isInherited, isRollout, useOperatorCall, useVersions } from './config-versions.js';
+import { mayConfig } from './config-parts.js';
+import { isInherited, isRollout, usePermittedCall, useVersions } from './config-versions.js';
 import { Failure } from './parts.js';
 import { Rollout } from './rollout.js';
 import { configHref } from './route.js';
@@ -33,17 +34,23 @@ const Overriding = ({ config: { key, overriddenNamespace: namespace } }) => name
   ${' '}<a href=${configHref({ ...key, namespace })}>${t('Open it in {0}', namespace)}</a></p>`;
 
 /** @param {{ path: string[] }} props */
-export function Config({ path: [namespace, group, dataId] }) {
-  const key = { namespace, group, dataId };
+export const Config = ({ path: [namespace, group, dataId] }) => (mayConfig('read', { namespace, group, dataId })
+  ? html`<${ReadableConfig} configKey=${{ namespace, group, dataId }} />`
+  : html`<h1>${dataId}</h1><${Failure} error=${{ message: t('You may not read this configuration.') }} />`);
+
+/** @param {{ configKey: ConfigState['key'] }} props */
+function ReadableConfig({ configKey: key }) {
+  const { namespace, group, dataId } = key;
   const { state, error, onPublished } = useVersions(key);
-  const rollout = useOperatorCall('Config/GetRollout', { key });
+  const rollout = usePermittedCall('operate', 'Config/GetRollout', { key });
   // Only operators learn the revision of a rollout.
   const revision = rollout.error?.code === 'not_found' ? '0' : rollout.data?.revision;
   const canary = state?.grays.find((each) => (revision ? each.revision === revision : isRollout(each)));
   const config = state && { ...state, canary, grays: state.grays.filter((each) => each !== canary) };
   const progress = rollout.data && html`<${Rollout} key=${rollout.data.revision} config=${config} ...${rollout} />`;
-  // The result of a rollout stays at the top until the next publication.
-  const isPast = rollout.data?.state !== 'STATE_RUNNING' && !state?.versions[0]?.gray;
+  // The result of a rollout stays at the top until the next publication, which may be the one that has ended it.
+  const isPast = rollout.data?.state !== 'STATE_RUNNING'
+    && (rollout.data?.outcome === 'OUTCOME_SUPERSEDED' || !state?.versions.slice(0, 1).some(isRollout));
   const grayCount = config?.grays.length ? ` (${count(config.grays.length)})` : '';
   return html`<div class="head">
       <div class="config-title"><h1>${dataId}</h1>

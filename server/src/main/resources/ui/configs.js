@@ -12,6 +12,7 @@ import { mayWrite, namespacesOf, Outcome, SelectedNamespace } from './config-par
 import { planDeletion } from './config-plans.js';
 import { stateColumns, useStates } from './config-states.js';
 import { WriteWarnings } from './config-warnings.js';
+import { FirstConfig } from './first-steps.js';
 import { Action, Dialog, Failure, Form, Table, useFilter } from './parts.js';
 import { RunningRollouts } from './rollout.js';
 import { configHref, namespace } from './route.js';
@@ -27,6 +28,7 @@ const PAGE = 100;
  */
 function NewConfig({ onClose }) {
   const submit = async (key) => {
+    if (!mayWrite(key)) throw new Error(t('You may not create a configuration with this name, group and namespace.'));
     const { versions = [], grays = [] } = await lookUp('Config/History', { key });
     const own = versions.find((each) => !each.gray);
     if ((own && !own.removed) || grays.length > 0) {
@@ -111,11 +113,13 @@ function List({ query, paging, refresh, openDialog, onDone }) {
     ${label}</button>`);
   const next = data?.nextPageToken;
   const isPaged = Boolean(next || scope.pageToken);
+  const isEmpty = data && !rows.length && !isPaged && !text && !deleted && !request.group && !request.dataIdPrefix;
   return html`<${Failure} error=${error} />
     ${gap && html`<p class="warn">${t('The listeners and states are incomplete.')} ${gap}</p>`}
+    ${isEmpty && html`<${FirstConfig} />`}
     ${data && html`<${Table} caption=${t('Configurations')} rows=${rows} columns=${columnsOf(query, hasStates, onDone)}
-      empty=${isPaged ? t('This page has no match.') : t('There is no such configuration.')}
-      filter=${false} ...${paging(next, request.scope ?? request)} selection=${deleted ? undefined : toolbar} />`}
+      empty=${isPaged ? t('This page has no match.') : !isEmpty && t('There is no such configuration.')}
+      filter=${false} ...${paging(next, request.scope ?? request)} selection=${deleted || isEmpty ? undefined : toolbar} />`}
     ${data?.skippedContents && html`<p class="soft">
       ${t('Encrypted or expired contents that were not searched: {0}', count(data.skippedContents))}</p>`}
     ${text && next && scope.pageSize === PAGE

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The page about deployments: deregistrations, and drains of machines, zones and applications.
-import { html, useRef, useState } from './preact.js';
-import { call, incomplete, lostWarning, useCall } from './api.js';
+import { html, useEffect, useRef, useState } from './preact.js';
+import { call, incomplete, lookUp, lostWarning, useCall } from './api.js';
 import { awaitPolls, pollingWait } from './drain-polls.js';
-import { drainedText, trafficWarning } from './drain-result.js';
+import { drainedText, DrainResult, trafficWarning } from './drain-result.js';
 import { useDrainTargets } from './drain-targets.js';
 import { Action, address, Failure, Form, mayEverywhere, Scope, ServiceLink, Table } from './parts.js';
 import { namespace } from './route.js';
@@ -26,6 +26,7 @@ export function Effect({ effect }) {
   const note = (row) => [
     row.problem ?? (row.behind && t('Not complete yet. Subscribers without the new list: {0}.', row.behind)),
     losses[row.loss],
+    !row.healthyBefore && !row.healthyAfter && t('has no healthy instance, so consumers may be calling unhealthy ones as a last resort'),
     row.emptiedClusters && t('no healthy instance left in cluster {0}', row.emptiedClusters.join(', ')),
     row.unhealthyListed && t('protection threshold reached: consumers get {0} unhealthy', row.unhealthyListed),
     row.fallsBackTo && t('consumers get the instances of {0}', row.fallsBackTo),
@@ -60,11 +61,17 @@ async function drainAsConfirmed(request, effect) {
   }
 }
 
-const namesOf = (effects) => effects.map(({ service }) => `${service.name} (${service.namespace}/${service.group})`).join(', ');
+/** The table behind the question has all of them. */
+const MAX_NAMED = 10;
+
+const namesOf = (effects) => effects.slice(0, MAX_NAMED).map(({ service }) => `${service.name} (${service.namespace}/${service.group})`).join(', ')
+  + (effects.length > MAX_NAMED ? ` ${t('and {0} more', count(effects.length - MAX_NAMED))}` : '');
 
 /** The effect of a drain, and the button that starts exactly this drain. */
 function Preview({ request, name, effect: first, onDrained }) {
   const [{ effect, result, progress }, setState] = useState({ effect: first });
+  const { data: later } = useCall('Drains/Rehearse', result?.complete ? { selector: request.selector } : null, 'tick', lookUp);
+  const isBack = later && later.instances !== later.alreadyDrained;
   const services = effect.services ?? [];
   const emptied = services.filter((each) => each.loss === 'LOSS_ALL');
   const harmed = services.filter((each) => each.needsForce && each.loss !== 'LOSS_ALL');
@@ -97,14 +104,14 @@ function Preview({ request, name, effect: first, onDrained }) {
     }
   };
   const status = result ? t('Drained, but not all subscribers have the new list yet.') : effect === first && t('This is a dry run. Nothing has changed yet.');
-  return html`<${Effect} effect=${result ?? effect} />${result?.complete
-    ? html`<${Success}>${drainedText(Boolean(result.stillInTraffic))}<//>`
+  return html`${!isBack && html`<${Effect} effect=${result ?? effect} />`}${result?.complete
+    ? html`<${DrainResult} isBack=${isBack}>${drainedText(Boolean(result.stillInTraffic))}<//>`
     : html`<p><${Action} main run=${drain} question=${!result && question}>${result ? t('Wait again') : t('Drain')}<//>
       ${' '}<span role="status">${progress ?? status}</span></p>`}`;
 }
 
 /** A drain is always rehearsed first. */
-function Rehearsal({ onDrained }) {
+function Rehearsal({ undrains, onDrained }) {
   const [shown, setShown] = useState(null);
   const [kind, setKind] = useState('ip');
   const [typed, setTyped] = useState(null);
@@ -115,6 +122,7 @@ function Rehearsal({ onDrained }) {
     edits.current++;
     setShown(null);
   };
+  useEffect(forget, [undrains]);
   const rehearse = async ({ by, value, group, reason, hold }) => {
     forget();
     const before = edits.current;
@@ -129,6 +137,7 @@ function Rehearsal({ onDrained }) {
     <div onInput=${forget}><${Form} submit=${rehearse} button=${t('Dry run')}>
       <label>${t('Drain by')}<select name="by" onChange=${({ target }) => setKind(target.value)}>${Object.entries(kinds).map(([by, name]) => html`<option value=${by}>${name}</option>`)}</select></label>
       <label>${kinds[kind]}<input name="value" maxlength="128" required list="drain-targets" autocomplete="off"
+        data-fields="ip address zone app" placeholder=${kind === 'ip' ? t('IP or IP:port') : ''}
         onFocus=${({ target }) => setTyped(target.value)} onInput=${({ target }) => setTyped(target.value)} /></label>
       <datalist id="drain-targets">${suggestions.map((each) => html`<option key=${each} value=${each} />`)}</datalist>
       <label>${t('Group')}<input name="group" placeholder=${t('all')} /></label>
@@ -173,11 +182,13 @@ const WiderDrain = () => (mayEverywhere('operate')
 export function Deployments() {
   const { data, error, reload } = useCall('Drains/ListDrains', { scope: { namespace: namespace() || '*' } }, 'tick');
   const [ended, setEnded] = useState(null);
+  const [undrains, setUndrains] = useState(0);
   const rows = [...(data?.drains ?? []), ...(data?.singleDrains ?? [])].flatMap(rowsOf);
-  const undrain = ({ selector, name }) => async () => {
+  const undrain = ({ selector, name, key }) => async () => {
     setEnded(null);
     const { services = [] } = await call('Drains/Undrain', { selector });
-    setEnded({ name, remaining: services.filter((each) => each.problem) });
+    setUndrains((before) => before + 1);
+    setEnded({ name, key, remaining: services.filter((each) => each.problem) });
     reload();
   };
   const onDrained = () => {
@@ -185,9 +196,9 @@ export function Deployments() {
     reload();
   };
   return html`<div class="head"><h1>${t('Drains')}</h1><${Scope} namespace=${namespace()} /></div>
-    <${Rehearsal} onDrained=${onDrained} />
+    <${Rehearsal} undrains=${undrains} onDrained=${onDrained} />
     <section class="card"><h2>${t('Active drains')}</h2><${Failure} error=${error} />
-      ${ended && html`<${Success}>${t('The drain of {0} has ended.', ended.name)}<//>
+      ${ended && !rows.some((row) => row.key === ended.key) && html`<${Success}>${t('The drain of {0} has ended.', ended.name)}<//>
         ${ended.remaining.map((each) => html`<p class="warn"><${ServiceLink} service=${each.service} />: ${each.problem}</p>`)}`}
       ${data && html`<${Table} caption=${t('Active drains')} rows=${rows} empty=${t('None.')} columns=${[
         [t('Kind'), (row) => ({ ...kinds, address: t('Address') })[row.by] ?? t('Instance')],

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // What the console says after a drain.
+import { html } from './preact.js';
+import { Success } from './success.js';
 import { count, t } from './text.js';
 
 /**
@@ -20,3 +22,8 @@ export function trafficWarning({ address, services, total, command }) {
 export const drainedText = (staysInTraffic) => (staysInTraffic
   ? t('All subscribers have the new list, but the application may still get calls.')
   : t('All subscribers have the new list. Let running requests finish, then stop the application.'));
+
+/** The success of a drain, for as long as it is true. @param {{ isBack?: boolean, children: unknown }} props */
+export const DrainResult = ({ isBack, children }) => (isBack
+  ? html`<p class="bad" role="alert">${t('Not all of these instances are drained any more, so they may get calls.')}</p>`
+  : html`<${Success}>${children}<//>`);

@@ -12,8 +12,7 @@ import { count, t } from './text.js';
  * @typedef {import('./graph-nodes.js').Service} Service
  * @typedef {{service: Service, instances?: number, healthyInstances?: number, zeroWeightInstances?: number}} Summary
  * @typedef {{key: {ip: string, port: number}, app?: string, problem?: string}} FoundInstance
- * @typedef {{summary: Summary, instances?: FoundInstance[], matching?: number}} Found
- * @typedef {{instances: number, isExact: boolean}} Disabled The drained or disabled instances, which a summary omits.
+ * @typedef {{summary: Summary, instances?: FoundInstance[], matching?: number, disabled?: number}} Found
  */
 
 /** The kind and text of the badge. @param {Summary} summary */
@@ -31,18 +30,18 @@ export function healthBadge(summary) {
   return html`<span class=${kind === 'bad' ? 'health failing' : 'health'}><${Badge} kind=${kind}>${text}<//></span>`;
 }
 
-/** @param {Disabled} [disabled] */
-export const disabledBadge = (disabled) => disabled && html` <${Badge} kind="paused">${
-  t('{0} drained or disabled', (disabled.isExact ? '' : '≥ ') + count(disabled.instances))}<//>`;
+/** @param {number} [disabled] the drained or disabled instances, which a summary omits */
+export const disabledBadge = (disabled) => Boolean(disabled) && html` <${Badge} kind="paused">${
+  t('{0} drained or disabled', count(disabled))}<//>`;
 
 /** @param {Summary} summary */
 export const healthyShare = ({ instances = 1, healthyInstances = 0, zeroWeightInstances = 0 }) => (
   (healthyInstances - zeroWeightInstances) / instances);
 
-/** Healthy instances are green, other enabled ones red, the rest gray. @type {(s: Summary, d?: Disabled) => unknown} */
+/** Healthy instances are green, other enabled ones red, the rest gray. @type {(s: Summary, d?: number) => unknown} */
 export function healthBar(summary, disabled) {
   const { instances = 0 } = summary;
-  const enabled = instances && 100 * instances / (instances + (disabled?.instances ?? 0));
+  const enabled = instances && 100 * instances / (instances + (disabled ?? 0));
   return html`<svg class="health-bar" aria-hidden="true"><rect width=${`${enabled}%`} height="100%" />
     <rect width=${`${enabled * healthyShare(summary)}%`} height="100%" /></svg>`;
 }
@@ -50,18 +49,12 @@ export function healthBar(summary, disabled) {
 /**
  * Counts the drained or disabled instances of the services that a search finds. Only operators of a service get them.
  * @param {object | null} search a request of Registry.Search
- * @returns {(service: Service) => Disabled | undefined}
+ * @returns {(service: Service) => number | undefined}
  */
 export function useDisabled(search) {
-  const { data } = useCall('Registry/Search', search && { ...search, problems: true }, 'change', lookUp);
+  const { data } = useCall('Registry/Search', search && { ...search, problems: true }, 'tick', lookUp);
   /** @type {Found[]} */
   const found = data?.services ?? [];
-  const counts = new Map(found.map(({ summary, instances = [], matching }) => [serviceHref(summary.service), {
-    instances: instances.filter((each) => each.problem === 'disabled').length,
-    isExact: matching === instances.length,
-  }]));
-  return (service) => {
-    const disabled = counts.get(serviceHref(service));
-    return disabled?.instances ? disabled : undefined;
-  };
+  const counts = new Map(found.map(({ summary, disabled }) => [serviceHref(summary.service), disabled]));
+  return (service) => counts.get(serviceHref(service));
 }

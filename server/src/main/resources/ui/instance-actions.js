@@ -84,8 +84,9 @@ export const actions = [
       <label>${t('Weight')}
         <input name="weight" type="number" min="0" max="10000" step="any" placeholder=${t('unchanged')}
           onInput=${onInput} /></label>
-      <label>${t('Metadata key')}<input name="key" /></label>
-      <label>${t('Value')}<input name="value" /></label>`,
+      <label>${t('Metadata key')}<input name="key" data-fields="added_metadata removed_metadata" /></label>
+      <label>${t('Value')}<input name="value" /></label>
+      <label class="inline"><input name="removes" type="checkbox" />${t('Remove this key from the override')}</label>`,
   },
   {
     title: t('Remove override'),
@@ -96,7 +97,7 @@ export const actions = [
   },
   {
     title: t('Deregister'),
-    effect: t('Consumers stop calling these instances at once.'),
+    effect: t('Removes these instances. An application that still runs can register them again within seconds; to keep it out of traffic, choose Drain.'),
     appliesTo: (row) => row.instance.ephemeral === false || row.sinceHeartbeatMs !== undefined
       || (row.states ?? []).some((state) => state.kind === 'KIND_DISCONNECTED'),
     run: async (service, { instanceKey, instance }) => {

@@ -3,12 +3,13 @@
 
 // Confirms an action on selected instances, runs it, and shows the result for each.
 import { html, useRef, useState } from './preact.js';
-import { overrideText, readRows } from './claims.js';
+import { call, lookUp, useCall } from './api.js';
+import { overrideText, requestFor, rowOf } from './claims.js';
 import { AffectedConsumers } from './consumers.js';
 import { awaitPolls } from './drain-polls.js';
+import { DrainResult } from './drain-result.js';
 import { targetsOf } from './instance-actions.js';
 import { address, Dialog, Failure, Form, reveal } from './parts.js';
-import { Success } from './success.js';
 import { count, t } from './text.js';
 
 /**
@@ -20,7 +21,8 @@ import { count, t } from './text.js';
 const CONCURRENT_CALLS = 4;
 
 /** @param {Row} row */
-const isServing = (row) => row.newest && row.enabled && row.healthy && row.weight > 0;
+const isServing = (row) => row.newest && row.enabled && row.healthy && row.weight > 0
+  && !row.states?.some((state) => state.kind === 'KIND_UNKNOWN');
 
 /** @param {{ row: Row, result?: Result }} props */
 const Target = ({ row, result = {} }) => html`<li>
@@ -28,17 +30,17 @@ const Target = ({ row, result = {} }) => html`<li>
   ${' '}<span class="soft">${row.instance.cluster} ${overrideText(row.override)}</span>
   ${result.isDone && html` <span class="good">${t('done')}</span>`}
   ${result.notes?.map((note) => html`<div class="bad" role="alert" ref=${reveal}>${note}</div>`)}
-  <${Failure} error=${result.error} /></li>`;
+  <${Failure} error=${result.error} place=${document.querySelector('dialog[open] form')} /></li>`;
 
 /**
  * @param {object} props
  * @param {import('./claims.js').Service} props.service
  * @param {import('./instance-actions.js').InstanceAction} props.action
  * @param {Row[]} props.selected as they were when the dialog opened
- * @param {Row[]} props.rows all instances, as they are now
+ * @param {number} props.serving how many instances of the service take calls
  * @param {() => void} props.onClose
  */
-export function InstanceDialog({ service, action, selected, rows, onClose }) {
+export function InstanceDialog({ service, action, selected, serving, onClose }) {
   const [results, setResults] = useState({});
   const [failure, setFailure] = useState(null);
   const [progress, setProgress] = useState('');
@@ -54,16 +56,19 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
   const stopsTraffic = stopped.length > 0;
   // A weight of 0 is typed later, and then stops all targets.
   const keys = new Set((stopsTraffic ? stopped : targets).map((row) => row.key));
-  /** @param {Row[]} all */
-  const effectOn = (all) => {
-    const left = all.filter((row) => isServing(row) && !keys.has(row.key)).length;
-    return { left, leavesNone: left === 0 && all.some(isServing) };
+  /** @type {(some: Row[], all: number) => { left: number, leavesNone: boolean }} */
+  const effectOn = (some, all) => {
+    const left = Math.max(0, all - some.filter((row) => isServing(row) && keys.has(row.key)).length);
+    return { left, leavesNone: left === 0 && all > 0 };
   };
   // What the user confirms must not change unnoticed just before the click.
-  const [shown, setShown] = useState(effectOn(rows));
+  const [shown, setShown] = useState(effectOn(selected, serving));
+  const later = useCall('Overview/ListInstancePage', phase === 'done' ? requestFor(service, targets) : null, 'tick', lookUp);
+  const isBack = later.data?.claims?.map(rowOf).some((/** @type {Row} */ row) => row.newest && !row.isDrained);
 
   const checkEffect = async () => {
-    const now = effectOn(await readRows(service));
+    const response = await call('Overview/ListInstancePage', requestFor(service, targets));
+    const now = effectOn(response.claims?.map(rowOf) ?? [], response.serving ?? 0);
     if (now.left >= shown.left && (shown.leavesNone || !now.leavesNone)) return;
     setShown(now);
     throw new Error(t('The effect has changed. Check it and confirm again.'));
@@ -94,7 +99,6 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
 
   /** @param {import('./claims.js').Fields} fields */
   const submit = async (fields) => {
-    if (phase === 'running') return;
     setPhase('running');
     setFailure(null);
     try {
@@ -114,7 +118,7 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
       namespace=${service.namespace} onClose=${phase === 'running' ? () => setPhase('hidden') : onClose}>
     <p>${action.effect}</p>
     <ul class="plain targets" tabindex="0">
-      ${targets.map((row) => html`<${Target} row=${row} result=${results[row.key]} />`)}</ul>
+      ${targets.map((row) => html`<${Target} row=${row} result=${isBack ? {} : results[row.key]} />`)}</ul>
     ${skipped.length > 0 && html`<p class="soft">${t('Does not apply to: {0}', skipped.join(', '))}</p>`}
     <${Failure} error=${failure} />
     ${progress && html`<p role="status">${progress}</p>`}
@@ -123,7 +127,7 @@ export function InstanceDialog({ service, action, selected, rows, onClose }) {
       : html`<p>${t('Healthy instances afterwards: {0}', count(shown.left))}</p>`)}
     ${stopsTraffic && html`<${AffectedConsumers} service=${service} />`}
     ${phase === 'done'
-      ? html`<${Success}>${action.success?.(Object.values(results))}<//>`
+      ? html`<${DrainResult} isBack=${isBack}>${action.success?.(Object.values(results))}<//>`
       : html`<${Form} submit=${submit} button=${(phase === 'incomplete' && action.again) || action.title}>
         ${action.fields?.(onInput, JSON.parse(sent.current))}<//>`}
   <//>`;

@@ -2,14 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The instances of a service: one line each, the unhealthy ones first.
-import { html, useEffect, useState } from './preact.js';
-import { onEvent, useCall } from './api.js';
-import { overrideText, pairs, rowOf } from './claims.js';
+import { html, useState } from './preact.js';
+import { overrideText, pairs } from './claims.js';
 import { actions, targetsOf } from './instance-actions.js';
 import { InstanceDialog } from './instance-dialog.js';
 import { clientLink, Explanation } from './instance-explanation.js';
+import { useInstancePage } from './instance-page.js';
 import { kindOf, stateDetail } from './instance-state.js';
-import { compare, sortKey } from './order.js';
 import { address, Badge, Failure, Table } from './parts.js';
 import { href } from './route.js';
 import { t } from './text.js';
@@ -19,14 +18,6 @@ import { t } from './text.js';
  * @typedef {import('./table.js').Column<Row>} Column
  * @typedef {{ key: object, action: import('./instance-actions.js').InstanceAction, selected: Row[] }} OpenDialog
  */
-
-/** Longer lists are too costly to read every second. */
-const MAX_POLLED = 500;
-
-/** @param {import('./claims.js').Claim[]} claims */
-const rowsOf = (claims) => claims.map(rowOf)
-  .map((row) => ({ ...row, order: sortKey(address(row.instance)) }))
-  .sort((a, b) => Number(a.healthy) - Number(b.healthy) || compare(a.order, b.order));
 
 /** @type {Record<string, string>} */
 const causes = {
@@ -90,21 +81,16 @@ const columnsFor = (rows) => [
   [t('State'), state],
   ...(rows.some(zoneOf) ? [zoneColumn] : []),
   [t('Cluster'), (row) => row.instance.cluster],
-  [t('Weight'), (row) => row.weight, 'number', (row) => row.weight],
+  [t('Weight'), (row) => row.weight, 'number'],
   [t('Metadata'), (row) => metadata(row) && html`<span class="soft mono">${metadata(row)}</span>`, 'metadata'],
 ];
 
 /** @param {{ service: import('./claims.js').Service }} props */
 export function Instances({ service }) {
-  const { data, error, reload } = useCall('Operator/ListClaims', { service, withStates: true });
+  const { isLoaded, error, reload, rows, serving, summary, table } = useInstancePage(service);
   const [explained, explain] = useState(null);
   /** @type {[OpenDialog[], (next: (open: OpenDialog[]) => OpenDialog[]) => void]} */
   const [dialogs, setDialogs] = useState([]);
-  const rows = rowsOf(data?.claims ?? []);
-  // A change of a disabled instance causes no event, and the member that responds to an event may lag.
-  const isPolled = rows.length <= MAX_POLLED;
-  useEffect(() => onEvent((/** @type {string} */ event) => event === 'tick' && isPolled && reload()),
-    [isPolled, reload]);
   /** @param {OpenDialog} dialog */
   const close = (dialog) => {
     setDialogs((open) => open.filter((each) => each !== dialog));
@@ -126,21 +112,20 @@ export function Instances({ service }) {
       onClick=${() => explain(row)}>${t('Explain')}</button>`
     : clientLink(row.clientId ?? '')), 'actions'];
   return html`<section class="card instances"><${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Instances')} rows=${rows} empty=${t('No instance is registered.')}
+    ${isLoaded && html`<${Table} caption=${t('Instances')} ...${table} empty=${t('No instance is registered.')}
       columns=${[...columnsFor(rows), why]} selection=${toolbar} />`}
+    ${summary && html`<p class="soft" role="status">${summary}</p>`}
     ${explained && html`<${Explanation} service=${service} row=${explained} onClose=${() => explain(null)} />`}
     ${dialogs.map((dialog) => html`
-      <${InstanceDialog} ...${dialog} service=${service} rows=${rows} onClose=${() => close(dialog)} />`)}
+      <${InstanceDialog} ...${dialog} service=${service} serving=${serving} onClose=${() => close(dialog)} />`)}
   </section>`;
 }
 
 /** For users who may only read the service. @param {{ service: import('./claims.js').Service }} props */
 export function ReadOnlyInstances({ service }) {
-  const { data, error } = useCall('Registry/ListInstances', { service });
-  /** @type {import('./claims.js').Instance[]} */
-  const instances = data?.instances ?? [];
-  const rows = rowsOf(instances.map((instance) => ({ instance, newest: true })));
+  const { isLoaded, error, rows, summary, table } = useInstancePage(service);
   return html`<section class="card"><${Failure} error=${error} />
-    ${data && html`<${Table} caption=${t('Instances')} rows=${rows} empty=${t('No instance is registered.')}
-      columns=${columnsFor(rows)} />`}</section>`;
+    ${isLoaded && html`<${Table} caption=${t('Instances')} ...${table} empty=${t('No instance is registered.')}
+      columns=${columnsFor(rows)} />`}
+    ${summary && html`<p class="soft" role="status">${summary}</p>`}</section>`;
 }

@@ -91,7 +91,7 @@ export function Namespaces() {
   const [deleting, setDeleting] = useState(null);
   // Each new key gives a fresh form.
   const [form, setForm] = useState({ key: 0, given: undefined });
-  const { data, error, reload } = useCall('Operator/ListNamespaces');
+  const { data, error, reload } = useCall('Operator/ListNamespaces', {}, 'tick');
   /** @type {Namespace[]} */
   const namespaces = data?.namespaces ?? [];
   /** @param {string | null} id null for a new namespace */

@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
 import { html } from './preact.js';
-import { call } from './api.js';
+import { call, incomplete, lookUp, useCall } from './api.js';
+import { FirstService } from './first-steps.js';
 import { access, Action, Failure, mayEverywhere, Scope } from './parts.js';
 import { Plot } from './plot.js';
 import { silence, usePoll } from './poll.js';
@@ -64,6 +65,7 @@ function Totals({ server }) {
   ];
   return html`<section class="card overview">
     <div class="head"><h2>${t('Totals')}</h2><${Scope} namespace=${null} /></div>
+    <${Failure} error=${silence(server) ?? incomplete(server)} />
     <ul class="totals">${totals.map(([title, value, link]) => html`<li><strong>${count(value)}</strong>
       ${' '}${link ? html`<a href=${link}>${title}</a>` : title}</li>`)}</ul>
   </section>`;
@@ -74,10 +76,12 @@ export function Overview() {
   const request = { allServers: true, problemReport: true };
   const polled = usePoll(async () => (isOperator ? call('Operator/GetServer', request) : {}), PAUSE_MS);
   const server = isOperator && polled.data;
+  const { data: any } = useCall('Registry/Search', { pageSize: 1 }, 'change', lookUp);
   return html`<div class="head"><h1>${t('Overview')}</h1>
       ${server && html`<span class="soft">${t('Version {0}, running for {1}, {2} used by the registry', server.version, duration(server.uptimeMs), bytes(server.registryBytes))}</span>`}</div>
     ${server && html`<${Notices} server=${server} />`}
     <${Problems} server=${polled} />
+    ${any && !any.total && html`<section class="card"><${FirstService} /></section>`}
     <${Timeline} />
     ${isOperator && html`<${LastHour} />`}
     ${server && html`<${Totals} server=${server} />`}`;

@@ -6,7 +6,8 @@ import { html, useEffect, useRef, useState } from './preact.js';
 import { calls, MAX_PAGE_SIZE, onEvent, root, useCall } from './api.js';
 import { withoutBrackets } from './hosts.js';
 import { namespace as selectedNamespace, parameters, replaceParameters, serviceHref } from './route.js';
-import { fromServer, t } from './text.js';
+import { errorText, useSubmission } from './submission.js';
+import { t } from './text.js';
 
 export { Table } from './table.js';
 
@@ -14,7 +15,7 @@ export { Table } from './table.js';
 export const access = { grants: [], namespaces: [], user: '', ldap: false };
 
 const roles = ['read', 'write', 'operate'];
-const includes = (grant, role) => roles.indexOf(grant.role) >= roles.indexOf(role);
+export const includes = (grant, role) => roles.indexOf(grant.role) >= roles.indexOf(role);
 
 export const mayEverywhere = (role) =>
   access.grants.some((grant) => includes(grant, role) && grant.namespace === '*' && !grant.prefix);
@@ -124,8 +125,8 @@ export function reveal(element) {
   queueMicrotask(() => element?.closest('dialog') && element.scrollIntoView({ block: 'nearest' }));
 }
 
-export function Failure({ error }) {
-  return error ? html`<div class="notice error" role="alert" ref=${reveal}>${fromServer(error.message, error.coded)}</div>` : null;
+export function Failure({ error, place }) {
+  return error ? html`<div class="notice error" role="alert" ref=${reveal}>${errorText(error, place)}</div>` : null;
 }
 
 /**
@@ -134,23 +135,19 @@ export function Failure({ error }) {
  * button of the dialog around it.
  */
 export function Action({ run, question, namespace, main, confirms, disabled, label, children }) {
-  const [{ asked, isRunning, error }, setState] = useState({});
-  const act = async (action) => {
-    setState({ isRunning: true });
-    try {
-      await action();
-      setState({});
-    } catch (failure) {
-      setState({ error: failure });
-    }
+  const [asked, ask] = useState(null);
+  const { isRunning, error, run: runOnce } = useSubmission();
+  const act = (action) => {
+    ask(null);
+    runOnce(action);
   };
-  const onClick = () => (question ? setState({ asked: { run, question, namespace, label, children } }) : act(run));
+  const onClick = () => (question ? ask({ run, question, namespace, label, children }) : act(run));
   // A disabled button would lose the keyboard focus while its action runs.
-  return html`<button type="button" class=${`${main ? 'main' : ''} ${confirms ? 'confirm' : ''}`} aria-label=${label}
+  return html`<button type="button" class=${`action ${main ? 'main' : ''} ${confirms ? 'confirm' : ''}`} aria-label=${label}
       disabled=${disabled} aria-disabled=${isRunning} onClick=${isRunning ? null : onClick}>${children}</button>
-    ${asked && html`<${Dialog} title=${asked.label ?? asked.children} namespace=${asked.namespace} onClose=${() => setState({})}>
+    ${asked && html`<${Dialog} title=${asked.label ?? asked.children} namespace=${asked.namespace} onClose=${() => ask(null)}>
       <p>${asked.question}</p><button type="button" class="main confirm" onClick=${() => act(asked.run)}>${asked.children}</button><//>`}
-    ${error && html` <span class="bad" role="alert" ref=${reveal}>${fromServer(error.message, error.coded)}</span>`}`;
+    ${error && html` <span class="bad" role="alert" ref=${reveal}>${errorText(error)}</span>`}`;
 }
 
 /**
@@ -177,21 +174,17 @@ export function Dialog({ title, namespace = selectedNamespace(), wide, onClose, 
   </dialog>`;
 }
 
-/** A form that calls a function with its fields and shows its error. A secondary one only prepares another action. */
+/** A form that calls a function with its fields and its element, and shows its error. A secondary one only prepares another action. */
 export function Form({ submit, button, secondary, children }) {
-  const [{ error, attempt }, setState] = useState({});
-  const onSubmit = async (event) => {
+  const element = useRef();
+  const { isRunning, error, run } = useSubmission();
+  const onSubmit = (event) => {
     event.preventDefault();
-    const form = event.target;
-    try {
-      await submit(Object.fromEntries(new FormData(form)));
-      setState({});
-    } catch (failure) {
-      setState({ error: failure, attempt: event.timeStamp });
-    }
+    run(() => submit(Object.fromEntries(new FormData(event.target)), event.target));
   };
-  return html`<form onSubmit=${onSubmit}>${children}<button class=${secondary ? '' : 'main confirm'}>${button}</button>
-    <${Failure} key=${attempt} error=${error} /></form>`;
+  return html`<form ref=${element} onSubmit=${onSubmit}>${children}
+    <button class=${secondary ? '' : 'main confirm'} aria-disabled=${isRunning}>${button}</button>
+    <${Failure} error=${error} place=${element.current} /></form>`;
 }
 
 /** Appears while the server takes longer than a second to answer. */
@@ -224,12 +217,12 @@ const selecting = (selector) => {
 const commands = {
   'Operator/GetServer': ({ allServers }) => allServers && ['status'],
   'Operator/ListMembers': () => ['members'],
-  'Operator/ListClients': ({ namespace }) => !namespace && ['clients'],
+  'Operator/ListClients': ({ namespace, text }) => !namespace && !text && ['clients'],
   'Operator/ListHeldRemovals': () => ['held'],
   'Operator/ListNamespaces': () => ['namespace', 'list'],
   'Operator/ListPrincipals': () => ['user', 'list'],
   'Move/GetMove': () => ['migrate', 'status'],
-  'Operator/ListClaims': ofService('instances'),
+  'Overview/ListInstancePage': ({ service }) => may('operate', service) && ofService('instances')({ service }),
   'Operator/GetPropagation': ofService('subscribers'),
   'Operator/ListChanges': ofService('changes'),
   'Overview/GetTimeline': timelineOf,

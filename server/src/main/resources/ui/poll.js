@@ -3,6 +3,7 @@
 
 // Data that is read at a fixed rate, however often the registry changes.
 import { useEffect, useState } from './preact.js';
+import { onEvent } from './api.js';
 import { t } from './text.js';
 
 /**
@@ -11,7 +12,7 @@ import { t } from './text.js';
  */
 
 /**
- * Loads now, and again after each pause while the page is visible.
+ * Loads now, and again after each pause while the page is visible. It stops at a denial, which the audit log records.
  * @template T
  * @param {() => Promise<T>} load only the function of the first render is used
  * @param {number} pauseMs
@@ -23,20 +24,24 @@ export function usePoll(load, pauseMs) {
     let timer = 0;
     let isOpen = true;
     let isRunning = false;
+    let isDenied = false;
     const poll = async () => {
-      if (document.hidden || isRunning) return;
+      if (document.hidden || isRunning || isDenied) return;
       clearTimeout(timer);
       isRunning = true;
       const next = await load().then((data) => ({ data, error: undefined }), (error) => ({ error }));
       isRunning = false;
+      isDenied = next.error?.code === 'permission_denied';
       if (!isOpen) return;
       setState((/** @type {Polled<T>} */ before) => ({ ...before, ...next }));
       timer = setTimeout(poll, pauseMs);
     };
     poll();
     document.addEventListener('visibilitychange', poll);
+    const stop = onEvent((/** @type {string} */ event) => event === 'connected' && poll());
     return () => {
       isOpen = false;
+      stop();
       clearTimeout(timer);
       document.removeEventListener('visibilitychange', poll);
     };

@@ -7,7 +7,7 @@ import { lookUp } from './api.js';
 import { healthBadge } from './health.js';
 import { address, Badge, Failure } from './parts.js';
 import { configHref, href, serviceHref } from './route.js';
-import { instanceProblems } from './services.js';
+import { instanceHref, instanceProblems } from './services.js';
 import { t } from './text.js';
 
 /**
@@ -29,7 +29,7 @@ function ofService({ summary, instances }) {
   return instances.map(({ key, problem }) => ({
     kind: t('Instance'),
     name: address(key),
-    link,
+    link: instanceHref(service, key),
     place: `${service.name} · ${place}`,
     state: problem && html`<${Badge} kind=${problem === 'disabled' ? 'paused' : 'bad'}>${instanceProblems[problem]}<//>`,
   }));

@@ -31,6 +31,7 @@ const reasonOf = ({ reason = '', codedReason }) => fromServer(reason, codedReaso
 /** The CSS class and the text for a rollout that has ended. */
 function outcomeOf(rollout) {
   const reason = reasonOf(rollout);
+  if (rollout.outcome === 'OUTCOME_SUPERSEDED') return ['soft', t('Ended early, because the stable version was published or deleted.')];
   if (rollout.state !== 'STATE_FINISHED') return ['bad', t('Rolled back: {0}.', reason)];
   if (rollout.codedReason?.code === 'UNTESTED_FIRST') return ['warn', t('Not fully tested, but published for all: {0}.', reason)];
   return ['good', t('Published for all; {0}.', reason)];

@@ -29,7 +29,7 @@ function UsedConfig({ used: { key, inheritedFrom, stableRevision, instances, lis
     <h2><a href=${configHref(key)}>${key.dataId}</a> <small class="soft">${facts}</small></h2>
     ${rows.length ? html`<${Table} caption=${`${key.group}/${key.dataId}`} rows=${rows} columns=${listenerColumns}
       truncated=${instances > rows.length} />`
-    : html`<p class="soft">${t('Only operators of this configuration can see its listeners.')}</p>`}
+    : html`<p class="soft">${t('Only users who may change this configuration can see its listeners.')}</p>`}
     ${rows.length > 0 && instances > rows.length && html`<p>${t('and {0} more', count(instances - rows.length))}</p>`}
   </section>`;
 }

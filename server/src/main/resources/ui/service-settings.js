@@ -94,8 +94,8 @@ export function ServiceSettings({ summary, reload }) {
   };
   return html`<section class="card spaced service-settings">
     <${Form} submit=${save} button=${t('Save')}>${fields.map(([key, title, attributes]) => html`
-      <${Field} title=${title} attributes=${attributes} stored=${valueIn(latest, key)} edit=${edits[key]}
+      <${Field} title=${title} attributes=${{ ...attributes, name: key }} stored=${valueIn(latest, key)} edit=${edits[key]}
         onEdit=${onEdit(key)} />`)}<//>
-    ${saved && !edited.length && html`<div class="good" role="status">${t('The settings are saved.')}</div>`}
+    ${saved && number(saved.settingsRevision) === number(latest.settingsRevision) && !edited.length && html`<div class="good" role="status">${t('The settings are saved.')}</div>`}
     ${summary.declaration && !summary.instances && html`<${Deletion} summary=${latest} />`}</section>`;
 }

@@ -25,7 +25,11 @@ const Notices = ({ summary }) => [
   summary.inheritedFrom && t('Consumers get the instances of the namespace {0}.', summary.inheritedFrom),
 ].filter(Boolean).map((notice) => html`<div class="notice" role="status">${notice}</div>`);
 
-export function Service({ service }) {
+export const Service = ({ service }) => (may('read', { ...service, name: service.name ?? '' })
+  ? html`<${ReadableService} service=${service} />`
+  : html`<h1>${service.name}</h1><${Failure} error=${{ message: t('You may not read this service.') }} />`);
+
+function ReadableService({ service }) {
   const { data, error, reload } = useCall('Registry/GetService', { service }, 'tick');
   // A service without instances may have subscribers and changes.
   const isMissing = error?.code === 'not_found';

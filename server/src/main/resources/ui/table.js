@@ -18,6 +18,8 @@ import { count, t } from './text.js';
  *   A list that the server pages. `isPart` says that the larger page for sorting and filtering has arrived.
  */
 
+/** @typedef {{title: string | null, sign: number}} Order The sign is 1 for ascending, and 0 for unsorted. */
+
 const ROWS_WITHOUT_FILTER = 10;
 
 /**
@@ -106,14 +108,17 @@ function usePage(view, pageRows) {
  * @param {boolean} [props.filter] whether there is a filter field; by default, long tables have one
  * @param {number} [props.pageRows] how many rows a page has; by default, all
  * @param {Source} [props.source]
+ * @param {{text: string, onInput: (text: string) => void, hint?: string}} [props.search] a filter that the server applies
+ * @param {{order: Order, onSort: (order: Order) => void, position: Position}} [props.paged] the server sorts and pages
  * @param {boolean} [props.truncated] whether the list has reached a limit of the server
  * @param {(rows: Row[], clear: () => void) => unknown} [props.selection] the toolbar; also called with no rows
  */
 export function Table({
-  caption, columns, rows, empty, filter, pageRows = Number.MAX_SAFE_INTEGER, source, truncated, selection,
+  caption, columns, rows, empty, filter, pageRows = Number.MAX_SAFE_INTEGER, source, truncated, selection, search: remote, paged,
 }) {
   const [search, setSearch] = useState('');
-  const [order, setOrder] = useState({ title: null, sign: 0 });
+  const [ownOrder, setOwnOrder] = useState({ title: null, sign: 0 });
+  const { order, onSort: setOrder } = paged ?? { order: ownOrder, onSort: setOwnOrder };
   const [, show] = useState(null);
   const keys = useRef(new Set());
   const sortColumn = columns.find(([title]) => title === order.title);
@@ -121,9 +126,9 @@ export function Table({
   useLayoutEffect(() => source?.onArranged(isArranged), [isArranged]);
   const pageOf = usePage(JSON.stringify([order, search, source?.query]), pageRows);
 
-  const hasFilter = filter ?? (rows.length > ROWS_WITHOUT_FILTER || Boolean(source?.previous) || search !== '');
+  const hasFilter = filter ?? (rows.length > ROWS_WITHOUT_FILTER || Boolean(source?.previous) || search !== '' || Boolean(remote?.text || paged?.position.previous));
   const matching = hasFilter && search ? filtered(rows, columns, search) : rows;
-  const [shown, position] = pageOf(sortColumn ? sorted(matching, sortColumn, order.sign) : matching);
+  const [shown, position] = pageOf(sortColumn && !paged ? sorted(matching, sortColumn, order.sign) : matching);
   // A row that disappears loses its selection, also if it comes back.
   const selected = shown.filter((row) => keys.current.has(row.key));
   keys.current = new Set(selected.map((row) => row.key));
@@ -148,15 +153,16 @@ export function Table({
   // The toolbar stays without rows, because it may show the result of the action that removed them.
   return html`<div class="table">
     ${(hasFilter || selection) && html`<div class="toolbar">
-      ${hasFilter && html`<input type="search" aria-label=${t('Filter rows')} placeholder=${t('Filter rows')}
-        value=${search} onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => setSearch(target.value)} />`}
+      ${hasFilter && html`<input type="search" aria-label=${t('Filter rows')} placeholder=${remote?.hint ?? t('Filter rows')}
+        maxlength="256" value=${remote?.text ?? search}
+        onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => (remote?.onInput ?? setSearch)(target.value)} />`}
       ${selection?.(selected, () => select([]))}
       <span class="soft" aria-live="polite">${selected.length > 0 && t('{0} selected', selected.length)}</span>
     </div>`}
     ${isArranged && source?.isPart && html`<${Parts} ...${source} size=${rows.length} />`}
     ${isArranged && truncated && html`<div class="notice" role="status">
       ${t('This list has reached the limit of the server. Sorting and filtering cover only its {0} {0|row|rows}.', count(rows.length))}</div>`}
-    ${!shown.length && html`<p class="soft">${rows.length ? t('No row matches the filter.') : empty}</p>`}
+    ${!shown.length && html`<p class="soft">${rows.length || remote?.text ? t('No row matches the filter.') : empty}</p>`}
     ${shown.length > 0 && html`<div class="scroll" tabindex="0" role="region" aria-label=${caption}><table>
       <thead><tr>
         ${selection && html`<td class="select"><input type="checkbox" aria-label=${t('Select all rows')}
@@ -169,6 +175,6 @@ export function Table({
         ${columns.map(([title, cell, kind]) => html`<td class=${kind} data-title=${title}>${cell(row)}</td>`)}
       </tr>`)}</tbody>
     </table></div>`}
-    <${Pages} ...${source && !isArranged ? source : position} />
+    <${Pages} ...${paged?.position ?? (source && !isArranged ? source : position)} />
   </div>`;
 }

@@ -119,10 +119,10 @@ final class Features {
                 base.access().isOn());
         this.migration = migration(commands, mainPort);
         this.eureka = config.eurekaNamespace().isEmpty() ? null : eureka();
-        OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems, this::certificates);
+        OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems, this::certificates, migration::isOfSilentSite);
 
         add(health);
-        add(operator.calls(this::dnsName, this::whyNotInEureka, migration::movesClientsOf, migration::isOfSilentSite));
+        add(operator.calls(this::dnsName, this::whyNotInEureka, migration::movesClientsOf));
         add(operator.metricsRoutes());
         add(operator.dependencies(migration::covers));
         add(operator.overview());

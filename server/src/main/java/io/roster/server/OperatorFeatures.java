@@ -28,6 +28,7 @@ import io.roster.server.admin.diagnosis.Explanations;
 import io.roster.server.admin.diagnosis.FailedCalls;
 import io.roster.server.admin.diagnosis.HealthCalls;
 import io.roster.server.admin.diagnosis.HistoryCalls;
+import io.roster.server.admin.diagnosis.InstancePageCall;
 import io.roster.server.admin.diagnosis.InstanceStates;
 import io.roster.server.admin.drain.DrainCalls;
 import io.roster.server.admin.drain.PropagationCalls;
@@ -91,6 +92,9 @@ public final class OperatorFeatures {
     private final Workers workers;
     private final Supplier<List<Problem>> problems;
     private final Supplier<List<CertificateLifetime>> certificates;
+    private final Predicate<Instance> isOfSilentSite;
+    private final CheckResults results;
+    private final InstanceStates states;
     private final Lane overviewLane;
     private final Problems overviewProblems;
     private final ClientRejections rejections;
@@ -110,7 +114,8 @@ public final class OperatorFeatures {
             RegistryNode node,
             SharedParts parts,
             Supplier<List<Problem>> problems,
-            Supplier<List<CertificateLifetime>> certificates) {
+            Supplier<List<CertificateLifetime>> certificates,
+            Predicate<Instance> isOfSilentSite) {
         this.node = node;
         this.parts = parts;
         this.registry = node.registry();
@@ -123,6 +128,9 @@ public final class OperatorFeatures {
         this.workers = parts.workers;
         this.problems = problems;
         this.certificates = certificates;
+        this.isOfSilentSite = isOfSilentSite;
+        this.results = new CheckResults(node.activeChecks(), decoder, others);
+        this.states = new InstanceStates(registry, results, isOfSilentSite, others, workers);
         this.overviewLane = workers.open(OverviewCalls.PURPOSE);
         this.rejections = new ClientRejections(access, others);
         this.changeProblems = new ChangeProblems(parts.configs.outdatedClients, parts.configs.rollbacks, access);
@@ -148,21 +156,18 @@ public final class OperatorFeatures {
     public Feature calls(
             Function<ServiceName, Sentence> dns,
             Function<ServiceName, CompletableFuture<Sentence>> eureka,
-            Predicate<String> isMigrating,
-            Predicate<Instance> isOfSilentSite) {
+            Predicate<String> isMigrating) {
         var callers = new Callers(registry, fanouts, decoder, others, workers);
         var propagation = new PropagationCalls(access, registry, decoder, members, node.propagation());
         var drains = new DrainCalls(
                 access, registry, decoder, parts.drains, isMigrating, isOfSilentSite, propagation, callers, workers);
-        var results = new CheckResults(node.activeChecks(), decoder, others);
         var addresses = new AddressProblems(registry, node.activeChecks().doctor(), others);
-        var states = new InstanceStates(registry, results, isOfSilentSite, others, workers);
         var explanations = new Explanations(
                 registry, access, fanouts, results, states, addresses, rejections, dns, eureka, workers);
         var health = new HealthCalls(access, decoder, parts.health, explanations, results);
         return new Calls(
                 List.of(
-                        operatorService(health, states, propagation, drains),
+                        operatorService(health, propagation, drains),
                         drainsService(drains),
                         diagnosisService(callers)),
                 new ExplainRoute(access, usages, decoder, explanations));
@@ -193,6 +198,8 @@ public final class OperatorFeatures {
     Feature overview() {
         UnaryMethods methods = methods(OverviewGrpc.getServiceDescriptor());
         parts.configs.usageCalls.forEach(each -> each.accept(methods));
+        new InstancePageCall(registry, access, states, isOfSilentSite, decoder, workers.open(InstancePageCall.PURPOSE))
+                .addTo(methods);
         return new OverviewCalls(
                 methods,
                 access,
@@ -227,7 +234,7 @@ public final class OperatorFeatures {
     }
 
     private ProtectedService operatorService(
-            HealthCalls health, InstanceStates states, PropagationCalls propagation, DrainCalls drains) {
+            HealthCalls health, PropagationCalls propagation, DrainCalls drains) {
         var rejected = new RejectedConfigs(overviewProblems, parts.configClients);
         var reports = new ProblemReports(problems, members, fanouts, rejected, rejections, changeProblems, workers);
         UnaryMethods methods = methods(OperatorGrpc.getServiceDescriptor());

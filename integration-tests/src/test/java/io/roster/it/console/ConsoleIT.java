@@ -4,6 +4,7 @@ package io.roster.it.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.roster.client.AcknowledgingConfigListener;
 import io.roster.client.Instance;
 import io.roster.client.RosterClient;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +60,7 @@ class ConsoleIT {
      *
      * @param onLine receives each line that it prints
      */
-    private static void run(String scenario, int port, Map<String, String> variables, Consumer<String> onLine)
+    private static void run(String scenario, int port, Map<String, String> variables, ThrowingConsumer<String> onLine)
             throws IOException, InterruptedException {
         ProcessBuilder node = new ProcessBuilder(
                         "node",
@@ -87,7 +89,7 @@ class ConsoleIT {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"chinese", "navigation", "commands", "configs", "live", "hostile", "held", "overview", "traffic"
+            strings = {"chinese", "navigation", "commands", "configs", "live", "hostile", "held", "overview", "traffic", "start", "states"
             })
     void aPersonUsesTheConsole(String scenario) throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0")) {
@@ -246,7 +248,7 @@ class ConsoleIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"config-list", "find", "promote"})
+    @ValueSource(strings = {"config-list", "find", "promote", "looking", "typed"})
     void anOperatorAndADeveloperWorkInSeveralNamespaces(String scenario) throws Exception {
         Path keys = Files.writeString(folder.resolve("keys"), SecretKeys.newKey());
         Path users = Files.writeString(folder.resolve("users.json"), """
@@ -332,8 +334,35 @@ class ConsoleIT {
             try (RosterClient operator = cluster.server(0).client().build()) {
                 operator.configs().publish("shop.yaml", "a: 1");
             }
-            cluster.kill(1);
-            run("silent", cluster.server(0).port());
+            run("silent", cluster.server(0).port(), Map.of(), line -> {
+                if (line.equals("kill the other member")) {
+                    cluster.kill(1);
+                }
+            });
+        }
+    }
+
+    @Test
+    void eachPageSaysHowOldItsDataIsWhileTheServerIsFrozen() throws Exception {
+        try (RosterProcess server = RosterProcess.start("--startup-grace=0")) {
+            run("frozen", server.port(), Map.of("SERVER_PID", Long.toString(server.pid())), line -> {});
+        }
+    }
+
+    @Test
+    void aServiceWithThousandsOfInstancesIsPagedAndStaysCurrent() throws Exception {
+        try (RosterProcess server = RosterProcess.start("--startup-grace=0");
+                RosterClient client = server.client().build()) {
+            List<Instance> all = IntStream.range(0, INSTANCES_PER_CLIENT)
+                    .mapToObj(i -> Instance.builder("127.1." + i / 256 + '.' + i % 256, 8080)
+                            .metadata("zone", "z" + i % 20)
+                            .build())
+                    .toList();
+            Lists.partition(all, 1_000).forEach(part -> CompletableFuture.allOf(part.stream()
+                            .map(each -> client.registerInstanceAsync("orders", each))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join());
+            run("large", server.port());
         }
     }
 
@@ -343,8 +372,9 @@ class ConsoleIT {
         CompletableFuture<RosterProcess> second = new CompletableFuture<>();
         try {
             run("restart", first.port(), Map.of(), line -> {
-                if (line.equals("restart the server")) {
+                if (line.equals("stop the server")) {
                     first.close();
+                } else if (line.equals("start the server")) {
                     second.complete(RosterProcess.startOn(first.port()));
                 }
             });

@@ -28,8 +28,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientManager {
 
+    /** The protocol of the clients that own persistent instances. */
+    public static final String PERSISTENT_PROTOCOL = "persistent";
+
     /** The description of clients that only own persistent instances; their ids contain their addresses. */
-    private static final ClientInfo PERSISTENT = new ClientInfo("persistent", "", "", "", "", Map.of(), 0);
+    private static final ClientInfo PERSISTENT = new ClientInfo(PERSISTENT_PROTOCOL, "", "", "", "", Map.of(), 0);
 
     private static final Logger log = LoggerFactory.getLogger(ClientManager.class);
 

@@ -17,6 +17,10 @@ public enum ErrorText implements Template {
     BYTES("{0} bytes"),
     QUOTED("\"{0}\""),
     ONLY_NAME_CHARACTERS("only letters, digits and {0}"),
+    FEW_WORDS("at most {0} words and {1} characters"),
+    VALID_SLOW_START("a time such as 60s or 5m, at most 1d"),
+    VALID_SAME_ZONE("the number of healthy instances that a zone needs, at least 1"),
+    UNRESERVED_KEY("a key that does not describe a drain"),
     KEY_CHARACTERS("ASCII letters, digits and _ : . -"),
     NOT_DOTS("a name other than . and .."),
     // Fixed text: it quotes the two names that the audit log stores.

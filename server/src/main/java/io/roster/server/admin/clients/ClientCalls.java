@@ -14,11 +14,13 @@ import io.roster.server.admin.api.ClientEncoder;
 import io.roster.server.admin.api.PageSize;
 import io.roster.server.admin.api.UnaryMethods;
 import io.roster.server.client.Client;
+import io.roster.server.client.ClientInfo;
 import io.roster.server.client.ClientManager;
 import io.roster.server.client.RemoteClient;
 import io.roster.server.cluster.member.Answers;
 import io.roster.server.cluster.member.OtherServers;
 import io.roster.server.cluster.member.Question;
+import io.roster.server.core.model.SearchWord;
 import io.roster.server.core.state.Registration;
 import io.roster.server.core.state.Registry;
 import io.roster.server.push.Fanouts;
@@ -30,12 +32,14 @@ import io.roster.server.worker.Purpose;
 import io.roster.server.worker.Workers;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of the Operator service about clients. Thread: any. */
@@ -76,9 +80,7 @@ public final class ClientCalls {
         var pages = Question.of(
                 others,
                 OperatorGrpc.getListClientsMethod(),
-                request -> request.getNamespace().isEmpty()
-                        ? CompletableFuture.completedFuture(page(request, client -> true))
-                        : pageInNamespace(request));
+                this::page);
         var details = Question.of(others, OperatorGrpc.getGetClientMethod(), request -> {
             Client client = clients.find(request.getClientId());
             return isOwn(client)
@@ -87,6 +89,7 @@ public final class ClientCalls {
         });
         methods.later(OperatorGrpc.getListClientsMethod(), (request, caller) -> {
             access.authorizeAll(caller, Role.OPERATE, "ListClients");
+            var unused = SearchWord.allIn(request.getText());
             return request.getAllServers()
                     ? pages.askAll(request).thenApply(all -> merged(all, PageSize.of(request.getPageSize())))
                     : pages.askHere(request);
@@ -122,8 +125,25 @@ public final class ClientCalls {
         return fanouts.subscriptionsOf(client).thenApply(all -> ClientEncoder.detail(client, all, registry.nowMs()));
     }
 
-    /** It may look at every registration, so it leaves the event loop. */
-    private CompletableFuture<ListClientsResponse> pageInNamespace(ListClientsRequest request) {
+    /** A filter may look at every client, so it leaves the event loop. */
+    private CompletableFuture<ListClientsResponse> page(ListClientsRequest request) {
+        List<SearchWord> words = SearchWord.allIn(request.getText());
+        Predicate<Client> filter = client -> words.stream().allMatch(word -> matches(word, client));
+        if (!request.getNamespace().isEmpty()) {
+            return pageInNamespace(request, filter);
+        }
+        return words.isEmpty()
+                ? CompletableFuture.completedFuture(page(request, filter))
+                : searches.submit(() -> page(request, filter));
+    }
+
+    private static boolean matches(SearchWord word, Client client) {
+        ClientInfo info = client.info();
+        return Stream.of(client.id(), info.address(), info.reportedHost(), info.app(), info.protocol(), info.sdk())
+                .anyMatch(word::isIn);
+    }
+
+    private CompletableFuture<ListClientsResponse> pageInNamespace(ListClientsRequest request, Predicate<Client> filter) {
         String namespace = registry.limits().namespace(request.getNamespace());
         return fanouts.subscribersIn(namespace)
                 .thenApplyAsync(
@@ -132,7 +152,7 @@ public final class ClientCalls {
                                     .map(SubscriptionView::client)
                                     .collect(Collectors.toSet());
                             return page(
-                                    request, client -> subscribers.contains(client) || registersIn(namespace, client));
+                                    request, filter.and(client -> subscribers.contains(client) || registersIn(namespace, client)));
                         },
                         searches);
     }
@@ -171,6 +191,9 @@ public final class ClientCalls {
                 .forEach((server, page) -> page.getClientsList()
                         .forEach(client ->
                                 all.add(client.toBuilder().setServer(server).build())));
+        // Each member has the owners of the persistent instances.
+        Set<String> owners = new HashSet<>();
+        all.removeIf(client -> client.getProtocol().equals(ClientManager.PERSISTENT_PROTOCOL) && !owners.add(client.getClientId()));
         all.sort(Comparator.comparing(ClientSummary::getClientId));
         ListClientsResponse.Builder merged = ListClientsResponse.newBuilder()
                 .setProblem(pages.problem())

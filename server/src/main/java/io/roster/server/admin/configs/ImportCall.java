@@ -23,16 +23,19 @@ import io.roster.server.config.ConfigRules;
 import io.roster.server.config.ConfigStore;
 import io.roster.server.config.ContentDigest;
 import io.roster.server.config.archive.ConfigArchive;
+import io.roster.server.outcome.Futures;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.text.ConfigText;
 import io.roster.server.text.Sentence;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -49,6 +52,8 @@ public record ImportCall(
         ImportQueue imports) {
 
     private static final String IMPORT = "Config.Import";
+    private static final int MAX_SHOWN_BYTES_EACH = 100_000;
+    private static final int MAX_SHOWN_BYTES = 2_000_000;
 
     public void addTo(UnaryMethods methods) {
         methods.later(
@@ -117,9 +122,15 @@ public record ImportCall(
         List<ConfigCommand> checked =
                 request.getStrict() && !request.getForce() && !plan.isRefused() ? plan.commands() : List.of();
         if (request.getCheckOnly()) {
+            if (showsUnusable && !request.getHideContents()) {
+                addDifferingContents(content.items(), response);
+            }
             return publisher
                     .dryRun(caller, new ConfigCommand.Batch(plan.commands()))
                     .thenCompose(accepted -> firstSealed.problems(caller, checked))
+                    .exceptionallyCompose(failure -> showsUnusable
+                            ? markRejected(caller, plan, response, failure)
+                            : CompletableFuture.failedFuture(failure))
                     .thenApply(problems -> withProblems(response, problems)
                             .setPlan(fingerprint)
                             .build());
@@ -128,6 +139,52 @@ public record ImportCall(
                 .check(caller, checked)
                 .thenCompose(passed -> transfers.publish(caller, namespace, plan, IMPORT))
                 .thenApply(done -> response.setRevision(done.revision()).build());
+    }
+
+    /** For the diff of a preview. The response has one entry for each item, in their order. */
+    private static void addDifferingContents(List<ConfigArchive.Item> items, ImportConfigsResponse.Builder response) {
+        int left = MAX_SHOWN_BYTES;
+        for (int i = 0; i < items.size(); i++) {
+            ImportedConfig.Builder config = response.getConfigsBuilder(i);
+            byte[] content = items.get(i).content();
+            boolean differs = config.getEffect() == ImportedConfig.Effect.EFFECT_REPLACED
+                    || (config.getEffect() == ImportedConfig.Effect.EFFECT_SKIPPED && !config.getDeleted());
+            if (differs && content.length <= Math.min(left, MAX_SHOWN_BYTES_EACH)) {
+                config.setContent(new String(content, StandardCharsets.UTF_8));
+                left -= content.length;
+            }
+        }
+    }
+
+    /** Finds the sealed values that have failed a dry run. Fails as that did if the cause is another one. */
+    private CompletableFuture<Map<io.roster.proto.v1.ConfigKey, Sentence>> markRejected(
+            Caller caller, ConfigTransfers.Plan plan, ImportConfigsResponse.Builder response, Throwable failure) {
+        Map<io.roster.proto.v1.ConfigKey, Sentence> rejections = new ConcurrentHashMap<>();
+        // One after the other, because only a few contents may wait for a check.
+        CompletableFuture<?> all = CompletableFuture.completedFuture(true);
+        for (ConfigCommand.Publish each : Iterables.filter(plan.commands(), ConfigCommand.Publish.class)) {
+            if (SecretChecks.hasSealedValue(each.content())) {
+                all = all.thenCompose(done -> publisher
+                        .dryRun(caller, new ConfigCommand.Batch(List.of(each)))
+                        .handle((accepted, own) -> {
+                            if (own != null && Futures.cause(own) instanceof RegistryException rejection) {
+                                rejections.put(ConfigEncoder.key(each.key()), Sentences.of(rejection));
+                            }
+                            return true;
+                        }));
+            }
+        }
+        return all.thenCompose(done -> {
+            for (ImportedConfig.Builder config : response.getConfigsBuilderList()) {
+                Sentence problem = rejections.get(config.getKey());
+                if (problem != null) {
+                    config.setRejected(true).setProblem(problem.text()).setCodedProblem(Sentences.encode(problem));
+                }
+            }
+            return rejections.isEmpty()
+                    ? CompletableFuture.failedFuture(failure)
+                    : CompletableFuture.completedFuture(Map.of());
+        });
     }
 
     private static ImportConfigsResponse.Builder withProblems(

@@ -21,6 +21,7 @@ import io.roster.server.config.ConfigStore;
 import io.roster.server.config.Delivery;
 import io.roster.server.config.ListeningClient;
 import io.roster.server.config.ListeningClients;
+import io.roster.server.config.Rollout;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
@@ -123,13 +124,15 @@ public final class ListenerCountsCall {
                     .map(each -> each.getConfigs(index))
                     .toList();
             ConfigEntry entry = store.configs().find(keys.get(i));
+            Rollout running = entry == null ? null : entry.runningRollout();
             // An absent listener may be connected to another member, so it counts only if none is connected.
             boolean hasConnected = parts.stream().anyMatch(CountedListeners.Config::hasConnected);
             response.addConfigs(sum(
                             parts,
                             hasConnected ? CountedListeners.Config::getConnected : CountedListeners.Config::getAbsent)
                     .setKey(ConfigEncoder.key(keys.get(i)))
-                    .setRollingOut(entry != null && entry.isRollingOut()));
+                    .setRollingOut(entry != null && entry.isRollingOut())
+.setRolloutPaused(running != null && running.progress().pause() != null));
         }
         return response.build();
     }

@@ -50,7 +50,7 @@ public record ListenersCall(
     private CompletableFuture<ListConfigListenersResponse> list(
             SharedWork<ConfigKey, Found> shared, ListConfigListenersRequest request, Caller caller) {
         ConfigKey key = decoder.configKey(request.getKey());
-        permissions.authorize(caller, Role.OPERATE, key, "Config.ListListeners");
+        permissions.authorize(caller, Role.WRITE, key, "Config.ListListeners");
         GrayRule rule = request.hasRule() ? ConfigDecoder.rule("tried", request.getRule()) : null;
         List<String> inheriting = store.configs()
                 .heirs(key)

@@ -69,7 +69,7 @@ public final class Console implements Feature {
         this.server = server;
         this.nacosPath = nacosPath;
         this.isBelowNacosPath = isBelowNacosPath;
-        this.events = new LiveEvents(registry, loop);
+        this.events = new LiveEvents(registry, members, loop);
         this.logout = new LogoutOperation(access, members);
         access.onChange(events::endAll);
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.console;
 
+import io.roster.server.cluster.member.MemberView;
+import io.roster.server.cluster.member.Members;
 import io.roster.server.core.model.Budget;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
@@ -15,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends an event to each open page when the registry has changed; the page then reads again what it shows. An event only has an epoch and a revision. A page
+ * Sends an event to each open page when the registry has changed; the page then reads again what it shows. An event has an epoch and a revision, and a tick also the state of the cluster. A page
  * that connects again sends the last id, and gets an event only if it has missed a change.
  *
  * <p>Thread: any; the streams are confined to one loop.
@@ -36,10 +38,11 @@ final class LiveEvents {
 
     private static final long REGISTRY_EVERY_MS = 1_000;
 
-    /** Pages show times and numbers that change without an event. This also finds clients that have vanished. */
+    /** Pages show times and numbers that change without an event. Missing ticks show either side that the other one is gone. */
     private static final long TICK_MS = 1_000;
 
     private final Registry registry;
+    private final Members members;
     private final EventLoop loop;
     private final List<Page> pages = new ArrayList<>();
     private final Budget budget = new Budget("open pages", MAX_PAGES, SHARE, "close others");
@@ -67,8 +70,9 @@ final class LiveEvents {
         }
     }
 
-    LiveEvents(Registry registry, EventLoop loop) {
+    LiveEvents(Registry registry, Members members, EventLoop loop) {
         this.registry = registry;
+        this.members = members;
         this.loop = loop;
     }
 
@@ -121,6 +125,14 @@ final class LiveEvents {
         return registry.epoch() + ":" + revision;
     }
 
+    /** What every page must say about its figures, in JSON. */
+    private String clusterState() {
+        List<MemberView> all = members.all();
+        long missing = all.stream().filter(member -> !member.isKnown()).count();
+        return "{\"members\":" + all.size() + ",\"missing\":" + missing + ",\"stale\":"
+                + members.readIndex().mayBeStale() + '}';
+    }
+
     private void check() {
         long nowMs = loop.nowMs();
         removeClosed();
@@ -136,7 +148,7 @@ final class LiveEvents {
             }
             if (nowMs - page.tickedAtMs >= TICK_MS) {
                 page.tickedAtMs = nowMs;
-                page.stream.send("tick", page.lastId, "{}");
+                page.stream.send("tick", page.lastId, clusterState());
             }
         }
         if (pages.isEmpty() && timer != null) {

@@ -305,13 +305,14 @@ public final class RolloutChecks implements AutoCloseable {
         Outcome outcome = verdict.outcome();
         Progress next = verdict.progress();
         if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
-            audit("PromoteRollout", key, rollout);
+            // The promotion has published the content as a new revision.
+            audit("PromoteRollout", key, Objects.requireNonNull(store.configs().find(key)).currentRevision());
             log.info("the rollout of {} is promoted: {}", key, outcome.text());
         } else if (outcome != null) {
-            audit("RollBackRollout", key, rollout);
+            audit("RollBackRollout", key, rollout.revision());
             log.warn("the rollout of {} is rolled back {}", key, outcome.text());
         } else if (next.step() > rollout.progress().step()) {
-            audit("AdvanceRollout", key, rollout);
+            audit("AdvanceRollout", key, rollout.revision());
             log.info(
                     "the rollout of {} advances to {} %, with at most {} clients",
                     key, rollout.steps().all().get(next.step()).percent(), next.quota());
@@ -319,8 +320,8 @@ public final class RolloutChecks implements AutoCloseable {
     }
 
     /** Omits the reason, in which a client may quote the content. */
-    private void audit(String action, ConfigKey key, Rollout rollout) {
-        audit.changedByServer(action, key.toString(), List.of(AuditTargets.revision(rollout.revision())));
+    private void audit(String action, ConfigKey key, long revision) {
+        audit.changedByServer(action, key.toString(), List.of(AuditTargets.revision(revision)));
     }
 
     private void onFailure(ConfigKey key, Throwable failure) {

@@ -3,6 +3,7 @@
 package io.roster.server.admin.services;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.roster.server.core.command.DrainCommand;
 import io.roster.server.core.command.DurableCommand;
 import io.roster.server.core.command.DurableCommand.EditMetadata;
@@ -27,6 +28,7 @@ import io.roster.server.storage.raft.DurableDrains;
 import io.roster.server.text.ErrorText;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -58,9 +60,10 @@ public record OverrideOperations(Registry registry, AuthorizedRegistry commands,
             boolean undrains = Boolean.TRUE.equals(command.patch().enabled())
                     && !present.drains().isEmpty();
             OverrideRequest meant = undrains ? edit.clearingEnabled() : edit;
-            CompletableFuture<Void> written = claim.isPresent() && !hasReservedKey(meant)
+            CompletableFuture<Void> added = claim.isPresent() && !hasReservedKey(meant)
                     ? addAndWrite(caller, meant)
                     : write(caller, meant.withValues(meant.patchOf(valuesOf(present))));
+            CompletableFuture<Void> written = added.thenCompose(done -> removeMetadata(caller, meant));
             if (!meant.clearsEnabled()) {
                 return written;
             }
@@ -132,6 +135,16 @@ public record OverrideOperations(Registry registry, AuthorizedRegistry commands,
         EditMetadata addition =
                 new EditMetadata(command.service(), Set.of(command.key()), EditMetadata.Edit.PUT, edit.added());
         return execute(caller, addition).thenCompose(added -> execute(caller, command));
+    }
+
+    private CompletableFuture<Void> removeMetadata(Caller caller, OverrideRequest edit) {
+        SetOverride command = edit.command();
+        Map<String, String> entries = Maps.toMap(edit.removed(), key -> "");
+        return entries.isEmpty()
+                ? DONE
+                : execute(
+                        caller,
+                        new EditMetadata(command.service(), Set.of(command.key()), EditMetadata.Edit.REMOVE, entries));
     }
 
     private CompletableFuture<Void> write(Caller caller, SetOverride command) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.admin.services;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.roster.server.core.command.DurableCommand.SetOverride;
 import io.roster.server.core.model.InstanceOverride;
@@ -9,28 +10,31 @@ import io.roster.server.core.model.OverrideFields;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What an operator's request changes in an override. Immutable.
  *
  * @param added metadata entries that are added to those of the override
+ * @param removed metadata keys that are then removed from the override
  * @param clearsEnabled whether the registered value of {@code enabled} applies again
  * @param expected the override that the operator has read, or null for any
  */
 public record OverrideRequest(
         SetOverride command,
         Map<String, String> added,
+        Set<String> removed,
         boolean clearsEnabled,
         @Nullable InstanceOverride expected) {
 
     public static OverrideRequest of(SetOverride command) {
-        return new OverrideRequest(command, Map.of(), false, null);
+        return new OverrideRequest(command, Map.of(), Set.of(), false, null);
     }
 
     /** This edit without its value for {@code enabled}, and without the stored one. */
     OverrideRequest clearingEnabled() {
-        return new OverrideRequest(withValues(command.patch().withoutEnabled()), added, true, expected);
+        return new OverrideRequest(withValues(command.patch().withoutEnabled()), added, removed, true, expected);
     }
 
     /** Its command with other values. */
@@ -53,7 +57,12 @@ public record OverrideRequest(
 
     private InstanceOverride applyTo(InstanceOverride present) {
         InstanceOverride kept = clearsEnabled ? present.withoutEnabled() : present;
-        return kept.patchedWith(patchOf(present));
+        InstanceOverride patched = kept.patchedWith(patchOf(present));
+        Map<String, String> metadata = patched.metadata();
+        return metadata == null
+                ? patched
+                : new InstanceOverride(
+                        patched.enabled(), patched.weight(), Maps.filterKeys(metadata, key -> !removed.contains(key)));
     }
 
     /** The values to set, with the added entries among the metadata of an override. */

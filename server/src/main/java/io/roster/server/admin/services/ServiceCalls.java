@@ -39,6 +39,8 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AuthorizedRegistry;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.storage.raft.DurableDrains;
+import io.roster.server.text.ErrorText;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -138,11 +140,23 @@ public final class ServiceCalls {
     private OverrideRequest edit(SetOverrideRequest request) {
         ServiceName service = decoder.service(request.getService());
         InstanceKey key = decoder.instanceKey(request.getInstance());
+        var unused = unreserved("added_metadata", request.getAddedMetadataMap().keySet());
         return new OverrideRequest(
                 new SetOverride(service, key, patch(request), SetOverride.Condition.LASTING),
                 decoder.metadata(request.getAddedMetadataMap()),
+                unreserved("removed_metadata", request.getRemovedMetadataList()),
                 request.getClearEnabled(),
                 request.hasExpected() ? values(request.getExpected()) : null);
+    }
+
+    /** Only a drain and its end change the keys that describe it. */
+    private Set<String> unreserved(String field, Collection<String> keys) {
+        for (String key : keys) {
+            if (MetadataView.isMark(key)) {
+                throw RegistryException.invalid(field, key, ErrorText.UNRESERVED_KEY.of());
+            }
+        }
+        return decoder.limits().metadata(Maps.toMap(keys, key -> "")).keySet();
     }
 
     private static InstanceOverride values(OverrideValues sent) {
@@ -161,7 +175,7 @@ public final class ServiceCalls {
             throw RegistryException.invalid("clear_enabled", "set", "enabled or clear_enabled");
         }
         boolean namesEnabled = request.hasEnabled() || request.getClearEnabled();
-        if (!namesEnabled && !request.hasWeight() && request.getMetadataCount() == 0 && !isAdding) {
+        if (!namesEnabled && !request.hasWeight() && request.getMetadataCount() == 0 && !isAdding && request.getRemovedMetadataCount() == 0) {
             throw RegistryException.invalid("enabled", "none", "enabled, weight or metadata");
         }
         return new InstanceOverride(

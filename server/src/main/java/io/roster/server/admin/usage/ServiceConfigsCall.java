@@ -17,7 +17,7 @@ import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
 import io.roster.server.worker.Lane;
 
-/** The call {@code Overview.ListServiceConfigs}. Only an operator of a configuration sees its listeners. Thread: any. */
+/** The call {@code Overview.ListServiceConfigs}. Only a writer of a configuration sees its listeners. Thread: any. */
 public record ServiceConfigsCall(
         ConfigStore store,
         ConfigPermissions permissions,
@@ -54,7 +54,7 @@ public record ServiceConfigsCall(
                         .setInheritedFrom(
                                 stored.key().equals(key) ? "" : stored.key().namespace());
             }
-            if (permissions.may(caller, Role.OPERATE, key)) {
+            if (permissions.may(caller, Role.WRITE, key)) {
                 config.addAllListeners(Iterables.limit(all, MAX_LISTENERS));
             }
         });

@@ -126,8 +126,7 @@ final class NativeWireServer implements AutoCloseable {
                                 .calls(
                                         service -> Sentence.EMPTY,
                                         service -> CompletableFuture.completedFuture(Sentence.EMPTY),
-                                        namespace -> false,
-                                        instance -> false))
+                                        namespace -> false))
                 .flatMap(feature -> feature.definitions().stream())
                 .forEach(service -> builder.addService(AuthInterceptors.before(service, access)));
         builder.addStreamTracerFactory(new ServerStreamTracer.Factory() {

@@ -53,10 +53,15 @@ public final class MetadataView {
         return own.equals(InstanceOverride.NONE) ? null : own;
     }
 
+    /** Whether a metadata key of an override describes a drain. */
+    public static boolean isMark(String key) {
+        return key.startsWith(MARK) || key.equals(WAS_ENABLED);
+    }
+
     /** The values of a request without the marks that its sender has read and sent back. */
     public static InstanceOverride withoutMarks(InstanceOverride values) {
         Map<String, String> rest = new HashMap<>(metadata(values));
-        return rest.keySet().removeIf(key -> key.startsWith(MARK) || key.equals(WAS_ENABLED))
+        return rest.keySet().removeIf(MetadataView::isMark)
                 ? new InstanceOverride(values.enabled(), values.weight(), rest)
                 : values;
     }

@@ -2,13 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import io.roster.server.outcome.RegistryException;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Host;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A word that people search for, in names of services and in what instances have. Case does not count. Immutable. */
 public final class SearchWord {
 
+    private static final int MAX_CHARACTERS = 256;
+    private static final int MAX_WORDS = 8;
     private static final Pattern ADDRESS = Pattern.compile("(.*):([0-9]{1,5})");
 
     private final String text;
@@ -34,6 +41,17 @@ public final class SearchWord {
         this.host = Host.canonical(hasPort ? address.group(1) : text);
         this.port =
                 hasPort ? Integer.parseInt(address.group(2)) : text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : -1;
+    }
+
+    /** Splits the text of a request. Throws INVALID_ARGUMENT if it is too long. */
+    public static List<SearchWord> allIn(String text) {
+        List<String> words = text.length() > MAX_CHARACTERS
+                ? List.of(text)
+                : Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(text);
+        if (text.length() > MAX_CHARACTERS || words.size() > MAX_WORDS) {
+            throw RegistryException.invalid("text", text, ErrorText.FEW_WORDS.of(MAX_WORDS, MAX_CHARACTERS));
+        }
+        return words.stream().map(SearchWord::new).toList();
     }
 
     public boolean isIn(String name) {

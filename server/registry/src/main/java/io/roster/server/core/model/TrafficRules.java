@@ -4,6 +4,7 @@ package io.roster.server.core.model;
 
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.Durations;
+import io.roster.server.text.ErrorText;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +43,11 @@ public final class TrafficRules {
         String time = metadata.get(SLOW_START);
         if (time != null
                 && (Durations.canonicalMillis(time) < 0 || Durations.canonicalMillis(time) > MAX_SLOW_START_MS)) {
-            throw invalid(SLOW_START, time, "a time such as 60s or 5m, at most 1d");
+            throw invalid(SLOW_START, time, ErrorText.VALID_SLOW_START.of());
         }
         String count = metadata.get(SAME_ZONE);
         if (count != null && !COUNT.matcher(count).matches()) {
-            throw invalid(SAME_ZONE, count, "the number of healthy instances that a zone needs, at least 1");
+            throw invalid(SAME_ZONE, count, ErrorText.VALID_SAME_ZONE.of());
         }
         String rules = metadata.get(ADDRESSES);
         if (rules != null && AddressRules.parse(rules) == null) {
@@ -54,7 +55,7 @@ public final class TrafficRules {
         }
     }
 
-    private static RegistryException invalid(String key, String value, String expected) {
+    private static RegistryException invalid(String key, String value, CharSequence expected) {
         return RegistryException.invalid("metadata[" + key + "]", value, expected);
     }
 

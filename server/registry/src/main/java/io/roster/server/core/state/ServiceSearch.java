@@ -34,12 +34,13 @@ public record ServiceSearch(
         int size) {
 
     private static final int MAX_INSTANCES = 20;
+    private static final String DISABLED = "disabled";
 
     /** Some of the services found; {@code total} counts all. */
     public record Page(List<Found> services, int total, boolean hasMore) {}
 
     /** A service with the first of its instances that match; none if the name alone does. */
-    public record Found(ServiceName service, List<Match> instances, int matching) {}
+    public record Found(ServiceName service, List<Match> instances, int matching, int disabled) {}
 
     /** An instance; its problem is empty if it has none. */
     public record Match(InstanceKey key, String app, String problem) {}
@@ -88,7 +89,7 @@ public record ServiceSearch(
         List<SearchWord> open = new ArrayList<>(words);
         open.removeIf(word -> word.isIn(service.name().name()));
         if (open.isEmpty() && !hasProblem) {
-            return new Found(service.name(), List.of(), 0);
+            return new Found(service.name(), List.of(), 0, 0);
         }
 
         List<Match> matches = new ArrayList<>(0);
@@ -114,7 +115,8 @@ public record ServiceSearch(
                                 .sorted(Comparator.comparing(Match::key))
                                 .limit(MAX_INSTANCES)
                                 .toList(),
-                        matches.size());
+                        matches.size(),
+(int) matches.stream().filter(each -> each.problem().equals(DISABLED)).count());
     }
 
     private static Instance overridden(ServiceState service, Registration claim) {
@@ -133,7 +135,7 @@ public record ServiceSearch(
 
     private static String problem(Registration claim, @Nullable Instance shown) {
         if (shown == null) {
-            return "disabled";
+            return DISABLED;
         }
         return !shown.isHealthy()
                 ? "unhealthy"

@@ -27,9 +27,6 @@ import java.util.function.Predicate;
 /** The call {@code Registry.Search}. Thread: any. */
 final class SearchCall {
 
-    private static final int MAX_CHARACTERS = 256;
-    private static final int MAX_WORDS = 8;
-
     /** The first search for a text reads every service. */
     private static final int MAX_RUNNING = 16;
 
@@ -53,7 +50,7 @@ final class SearchCall {
                         && (group.isEmpty() || name.group().equals(group))
                         && readable.test(name),
                 access.permitted(caller, Role.OPERATE),
-                words(request.getText()),
+                SearchWord.allIn(request.getText()),
                 request.getProblems(),
                 request.hasAfter() ? decoder.service(request.getAfter()) : null,
                 PageSize.of(request.getPageSize()));
@@ -66,24 +63,14 @@ final class SearchCall {
                 .thenApply(this::response);
     }
 
-    private static List<SearchWord> words(String text) {
-        List<String> words = text.length() > MAX_CHARACTERS
-                ? List.of(text)
-                : Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(text);
-        if (text.length() > MAX_CHARACTERS || words.size() > MAX_WORDS) {
-            throw RegistryException.invalid(
-                    "text", text, "at most " + MAX_WORDS + " words and " + MAX_CHARACTERS + " characters");
-        }
-        return words.stream().map(SearchWord::new).toList();
-    }
-
     private SearchResponse response(ServiceSearch.Page page) {
         SearchResponse.Builder response =
                 SearchResponse.newBuilder().setTotal(page.total()).setMore(page.hasMore());
         for (ServiceSearch.Found found : page.services()) {
             FoundService.Builder service = response.addServicesBuilder()
                     .setSummary(ServiceSummaries.of(registry, found.service()))
-                    .setMatching(found.matching());
+                    .setMatching(found.matching())
+.setDisabled(found.disabled());
             found.instances()
                     .forEach(match -> service.addInstancesBuilder()
                             .setKey(NativeEncoder.key(match.key()))

@@ -70,8 +70,7 @@ class HttpAccessTest {
             operator.calls(
                             service -> Sentence.EMPTY,
                             service -> CompletableFuture.completedFuture(Sentence.EMPTY),
-                            namespace -> false,
-                            instance -> false)
+                            namespace -> false)
                     .addRoutes(router);
             operator.metricsRoutes().addRoutes(router);
             return router.permissions();
