@@ -194,7 +194,7 @@ await logIn('developer');
 await compare('test', 'prod');
 assert.equal(await page.getByRole('button', { name: 'Copy to prod' }).count(), 0);
 await compare('prod', 'test');
-await see('You may not see who listens.');
+await see('Listeners: 0');
 await inspect('compare');
 await click('Copy to test');
 await see('Done: 1. Failed: 0.');

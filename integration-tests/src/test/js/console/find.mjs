@@ -25,7 +25,7 @@ await put('public', 'orders.yaml', 'limit: 2');
 // The search ignores the selected namespace, and needs only the keyboard.
 await open('services?namespace=test');
 await logIn('operator');
-await see('There is no such service.');
+await see('There is no service here that you may see.');
 await page.keyboard.press('/');
 await page.keyboard.type('orders');
 await shows(/Service\s+orders\s+prod\s+healthy/);

@@ -16,7 +16,7 @@ const snippets = () => page.locator('.snippet pre').allTextContents();
 async function checkSnippets(name) {
   const all = await snippets();
   assert.ok(all.length > 0, name);
-  for (const line of all.join('\n').replace(` --server ${host}`, '').replaceAll(port, '8848').split('\n')) {
+  for (const line of all.join('\n').replace(` --server ${host}`, '').replaceAll(port, '8848').replace(/<version>.*/, '').split('\n')) {
     assert.ok(manual.includes(line), `the manual lacks: ${line}`);
   }
   await checkAccessibility(name);

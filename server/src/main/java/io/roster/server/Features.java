@@ -119,7 +119,8 @@ final class Features {
                 base.access().isOn());
         this.migration = migration(commands, mainPort);
         this.eureka = config.eurekaNamespace().isEmpty() ? null : eureka();
-        OperatorFeatures operator = new OperatorFeatures(base.node(), parts, this::problems, this::certificates, migration::isOfSilentSite);
+        OperatorFeatures operator =
+                new OperatorFeatures(base.node(), parts, this::problems, this::certificates, migration::isOfSilentSite);
 
         add(health);
         add(operator.calls(this::dnsName, this::whyNotInEureka, migration::movesClientsOf));

@@ -166,10 +166,7 @@ public final class OperatorFeatures {
                 registry, access, fanouts, results, states, addresses, rejections, dns, eureka, workers);
         var health = new HealthCalls(access, decoder, parts.health, explanations, results);
         return new Calls(
-                List.of(
-                        operatorService(health, propagation, drains),
-                        drainsService(drains),
-                        diagnosisService(callers)),
+                List.of(operatorService(health, propagation, drains), drainsService(drains), diagnosisService(callers)),
                 new ExplainRoute(access, usages, decoder, explanations));
     }
 
@@ -233,8 +230,7 @@ public final class OperatorFeatures {
                 fanouts.all().get(0).loop());
     }
 
-    private ProtectedService operatorService(
-            HealthCalls health, PropagationCalls propagation, DrainCalls drains) {
+    private ProtectedService operatorService(HealthCalls health, PropagationCalls propagation, DrainCalls drains) {
         var rejected = new RejectedConfigs(overviewProblems, parts.configClients);
         var reports = new ProblemReports(problems, members, fanouts, rejected, rejections, changeProblems, workers);
         UnaryMethods methods = methods(OperatorGrpc.getServiceDescriptor());

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
@@ -89,7 +88,18 @@ class ConsoleIT {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"chinese", "navigation", "commands", "configs", "live", "hostile", "held", "overview", "traffic", "start", "states"
+            strings = {
+                "chinese",
+                "navigation",
+                "commands",
+                "configs",
+                "live",
+                "hostile",
+                "held",
+                "overview",
+                "traffic",
+                "start",
+                "states"
             })
     void aPersonUsesTheConsole(String scenario) throws Exception {
         try (TestServer server = TestServer.start("--startup-grace", "0")) {
@@ -358,10 +368,11 @@ class ConsoleIT {
                             .metadata("zone", "z" + i % 20)
                             .build())
                     .toList();
-            Lists.partition(all, 1_000).forEach(part -> CompletableFuture.allOf(part.stream()
-                            .map(each -> client.registerInstanceAsync("orders", each))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .join());
+            Lists.partition(all, 1_000)
+                    .forEach(part -> CompletableFuture.allOf(part.stream()
+                                    .map(each -> client.registerInstanceAsync("orders", each))
+                                    .toArray(CompletableFuture<?>[]::new))
+                            .join());
             run("large", server.port());
         }
     }

@@ -77,10 +77,7 @@ public final class ClientCalls {
     }
 
     public void addTo(UnaryMethods methods) {
-        var pages = Question.of(
-                others,
-                OperatorGrpc.getListClientsMethod(),
-                this::page);
+        var pages = Question.of(others, OperatorGrpc.getListClientsMethod(), this::page);
         var details = Question.of(others, OperatorGrpc.getGetClientMethod(), request -> {
             Client client = clients.find(request.getClientId());
             return isOwn(client)
@@ -143,7 +140,8 @@ public final class ClientCalls {
                 .anyMatch(word::isIn);
     }
 
-    private CompletableFuture<ListClientsResponse> pageInNamespace(ListClientsRequest request, Predicate<Client> filter) {
+    private CompletableFuture<ListClientsResponse> pageInNamespace(
+            ListClientsRequest request, Predicate<Client> filter) {
         String namespace = registry.limits().namespace(request.getNamespace());
         return fanouts.subscribersIn(namespace)
                 .thenApplyAsync(
@@ -152,7 +150,9 @@ public final class ClientCalls {
                                     .map(SubscriptionView::client)
                                     .collect(Collectors.toSet());
                             return page(
-                                    request, filter.and(client -> subscribers.contains(client) || registersIn(namespace, client)));
+                                    request,
+                                    filter.and(
+                                            client -> subscribers.contains(client) || registersIn(namespace, client)));
                         },
                         searches);
     }
@@ -193,7 +193,8 @@ public final class ClientCalls {
                                 all.add(client.toBuilder().setServer(server).build())));
         // Each member has the owners of the persistent instances.
         Set<String> owners = new HashSet<>();
-        all.removeIf(client -> client.getProtocol().equals(ClientManager.PERSISTENT_PROTOCOL) && !owners.add(client.getClientId()));
+        all.removeIf(client ->
+                client.getProtocol().equals(ClientManager.PERSISTENT_PROTOCOL) && !owners.add(client.getClientId()));
         all.sort(Comparator.comparing(ClientSummary::getClientId));
         ListClientsResponse.Builder merged = ListClientsResponse.newBuilder()
                 .setProblem(pages.problem())

@@ -132,7 +132,7 @@ public final class ListenerCountsCall {
                             hasConnected ? CountedListeners.Config::getConnected : CountedListeners.Config::getAbsent)
                     .setKey(ConfigEncoder.key(keys.get(i)))
                     .setRollingOut(entry != null && entry.isRollingOut())
-.setRolloutPaused(running != null && running.progress().pause() != null));
+                    .setRolloutPaused(running != null && running.progress().pause() != null));
         }
         return response.build();
     }

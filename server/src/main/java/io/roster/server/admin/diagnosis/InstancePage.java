@@ -7,16 +7,15 @@ import io.roster.proto.v1.ListInstancePageRequest;
 import io.roster.proto.v1.ListInstancePageRequest.Order;
 import io.roster.server.admin.api.NativeDecoder;
 import io.roster.server.admin.api.PageSize;
-import io.roster.server.text.Host;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.InstanceKey;
 import io.roster.server.core.model.SearchWord;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
+import io.roster.server.text.Host;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -60,8 +59,7 @@ record InstancePage(
     /** Throws INVALID_ARGUMENT. */
     static InstancePage of(ListInstancePageRequest page, NativeDecoder decoder) {
         if (page.getInstancesCount() > MAX_INSTANCES) {
-            throw RegistryException.invalid(
-                    "instances", page.getInstancesCount(), ErrorText.AT_MOST.of(MAX_INSTANCES));
+            throw RegistryException.invalid("instances", page.getInstancesCount(), ErrorText.AT_MOST.of(MAX_INSTANCES));
         } else if (page.getPageNumber() < 0) {
             throw RegistryException.invalid("page_number", page.getPageNumber(), ErrorText.AT_LEAST.of(0));
         }
@@ -80,20 +78,27 @@ record InstancePage(
                 .filter(row -> only.isEmpty() || only.contains(row.instance().key()))
                 .filter(row -> words.stream().allMatch(word -> matches(word, row)))
                 .toList();
-        List<Row<T>> byAddress = sorted(matching, row -> addressRank(row.instance().key()));
+        List<Row<T>> byAddress =
+                sorted(matching, row -> addressRank(row.instance().key()));
         List<Row<T>> ascending = switch (order) {
-            case ORDER_UNSPECIFIED, UNRECOGNIZED -> sorted(byAddress, row -> row.instance().isHealthy());
+            case ORDER_UNSPECIFIED, UNRECOGNIZED ->
+                sorted(byAddress, row -> row.instance().isHealthy());
             case ORDER_ADDRESS -> byAddress;
             case ORDER_STATE -> sorted(byAddress, row -> Collections.min(row.states()));
             case ORDER_ZONE -> sorted(byAddress, Row::zone);
             case ORDER_CLUSTER -> sorted(byAddress, row -> row.instance().key().cluster());
             case ORDER_WEIGHT -> sorted(byAddress, row -> row.instance().weight());
-            case ORDER_METADATA -> sorted(byAddress, row -> new TreeMap<>(row.instance().metadata()).toString());
+            case ORDER_METADATA ->
+                sorted(byAddress, row -> new TreeMap<>(row.instance().metadata()).toString());
         };
         List<List<Row<T>>> pages = Lists.partition(isDescending ? Lists.reverse(ascending) : ascending, size);
         int shown = Math.max(0, Math.min(number, pages.size() - 1));
         return new Selected<>(
-                pages.isEmpty() ? List.of() : pages.get(shown).stream().map(Row::source).toList(), shown, matching.size());
+                pages.isEmpty()
+                        ? List.of()
+                        : pages.get(shown).stream().map(Row::source).toList(),
+                shown,
+                matching.size());
     }
 
     /** Computes each key once. */
@@ -124,7 +129,8 @@ record InstancePage(
             String value = text.substring(equals + 1);
             return value.equalsIgnoreCase(instance.metadata().get(key))
                     || (key.equals("zone") && value.equalsIgnoreCase(row.zone()))
-                    || (key.equals("cluster") && value.equalsIgnoreCase(instance.key().cluster()));
+                    || (key.equals("cluster")
+                            && value.equalsIgnoreCase(instance.key().cluster()));
         }
         String start = text.toUpperCase(Locale.ROOT);
         return word.matches(instance, row.app())

@@ -51,10 +51,13 @@ public record InstancePageCall(
     private CompletableFuture<ListInstancePageResponse> registered(
             ServiceName service, List<ClaimView> claims, InstancePage page) {
         Zones zones = registry.traffic().zones();
-        List<Row<ClaimView>> rows = claims.stream().map(claim -> row(claim, zones)).toList();
+        List<Row<ClaimView>> rows =
+                claims.stream().map(claim -> row(claim, zones)).toList();
         Selected<ClaimView> selected = page.select(rows);
         ListInstancePageResponse.Builder response = counts(
-                selected, rows.size(), rows.stream().filter(row -> row.source().isNewest()).map(Row::instance));
+                selected,
+                rows.size(),
+                rows.stream().filter(row -> row.source().isNewest()).map(Row::instance));
         return states.encode(service, selected.page())
                 .thenApply(encoded -> response.addAllClaims(encoded).build());
     }
@@ -65,14 +68,21 @@ public record InstancePageCall(
                 .map(each -> new Row<>(each, each, false, each.metadata().getOrDefault("zone", ""), ""))
                 .toList());
         ListInstancePageResponse.Builder response = counts(selected, all.size(), all.stream());
-        selected.page().forEach(each -> response.addClaimsBuilder().setInstance(NativeEncoder.instance(each)).setNewest(true));
+        selected.page()
+                .forEach(each -> response.addClaimsBuilder()
+                        .setInstance(NativeEncoder.instance(each))
+                        .setNewest(true));
         return response.build();
     }
 
     private static Row<ClaimView> row(ClaimView claim, Zones zones) {
         Instance instance = claim.effective();
         return new Row<>(
-                claim, instance, !claim.drains().isEmpty(), zones.of(instance), claim.registration().client().info().app());
+                claim,
+                instance,
+                !claim.drains().isEmpty(),
+                zones.of(instance),
+                claim.registration().client().info().app());
     }
 
     private ListInstancePageResponse.Builder counts(Selected<?> selected, int total, Stream<Instance> instances) {

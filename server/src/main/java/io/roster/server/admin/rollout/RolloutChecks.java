@@ -306,7 +306,10 @@ public final class RolloutChecks implements AutoCloseable {
         Progress next = verdict.progress();
         if (outcome != null && outcome.kind() == Outcome.Kind.PROMOTED) {
             // The promotion has published the content as a new revision.
-            audit("PromoteRollout", key, Objects.requireNonNull(store.configs().find(key)).currentRevision());
+            audit(
+                    "PromoteRollout",
+                    key,
+                    Objects.requireNonNull(store.configs().find(key)).currentRevision());
             log.info("the rollout of {} is promoted: {}", key, outcome.text());
         } else if (outcome != null) {
             audit("RollBackRollout", key, rollout.revision());

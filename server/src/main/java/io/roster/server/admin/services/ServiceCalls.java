@@ -175,7 +175,11 @@ public final class ServiceCalls {
             throw RegistryException.invalid("clear_enabled", "set", "enabled or clear_enabled");
         }
         boolean namesEnabled = request.hasEnabled() || request.getClearEnabled();
-        if (!namesEnabled && !request.hasWeight() && request.getMetadataCount() == 0 && !isAdding && request.getRemovedMetadataCount() == 0) {
+        if (!namesEnabled
+                && !request.hasWeight()
+                && request.getMetadataCount() == 0
+                && !isAdding
+                && request.getRemovedMetadataCount() == 0) {
             throw RegistryException.invalid("enabled", "none", "enabled, weight or metadata");
         }
         return new InstanceOverride(

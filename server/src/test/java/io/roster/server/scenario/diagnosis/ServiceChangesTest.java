@@ -144,9 +144,11 @@ class ServiceChangesTest extends Sites {
         ApiToken operator = ApiToken.random();
         ApiToken team = ApiToken.random();
         ApiToken owner = ApiToken.random();
+        ApiToken reader = ApiToken.random();
         Path users = new UsersText()
                 .token(operator, "operator", "operate *")
                 .token(team, "team", "read public orders", "write public DEFAULT_GROUP/db")
+                .token(reader, "reader", "read public orders", "read public DEFAULT_GROUP/db")
                 .token(owner, "owner", "operate public DEFAULT_GROUP/db")
                 .in(folder.resolve("users.json"));
         Site site = site("site", Map.of(Setting.USERS, users)).as(operator);
@@ -162,6 +164,10 @@ class ServiceChangesTest extends Sites {
         assertThat(reached(site, change())).containsExactly("orders 1", "others 1");
         String asTeam = "--token-file=" + Files.writeString(folder.resolve("token"), team.secret());
         assertThat(site.roster("changes", "--service=orders", asTeam))
+                .contains("127.0.0.11:80", "rejected", "db: published")
+                .doesNotContain("hidden", "127.0.0.12", "action");
+        String asReader = "--token-file=" + Files.writeString(folder.resolve("reader"), reader.secret());
+        assertThat(site.roster("changes", "--service=orders", asReader))
                 .contains("1 instance", "db: published")
                 .doesNotContain("hidden", "rejected", "action");
         assertThatThrownBy(() -> site.roster("changes", "--service=billing", asTeam))

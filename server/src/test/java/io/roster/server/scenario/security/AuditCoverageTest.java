@@ -8,6 +8,7 @@ import com.google.common.collect.Lists;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.roster.proto.v1.AuditEvent;
+import io.roster.proto.v1.GetConfigRequest;
 import io.roster.proto.v1.ListAuditEventsRequest;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.config.secret.SecretKeys;
@@ -166,6 +167,11 @@ class AuditCoverageTest extends Sites {
         Site.eventually(() -> assertThat(site.roster("audit", "--caller=the server"))
                 .contains(
                         "publish public/DEFAULT_GROUP/app", "Migration.RegisterPersistentInstances", "PromoteRollout"));
+        long promoted = site.configs()
+                .get(GetConfigRequest.newBuilder().setKey(Site.config("app")).build())
+                .getRevision();
+        assertThat(site.roster("audit", "--caller=the server"))
+                .containsPattern("PromoteRollout.*revision " + promoted + "\\b");
     }
 
     private Stream<MethodDescriptor<?, ?>> methods() {

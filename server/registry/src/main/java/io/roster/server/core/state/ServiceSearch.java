@@ -116,7 +116,9 @@ public record ServiceSearch(
                                 .limit(MAX_INSTANCES)
                                 .toList(),
                         matches.size(),
-(int) matches.stream().filter(each -> each.problem().equals(DISABLED)).count());
+                        (int) matches.stream()
+                                .filter(each -> each.problem().equals(DISABLED))
+                                .count());
     }
 
     private static Instance overridden(ServiceState service, Registration claim) {

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.registry;
 
-import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
 import io.roster.proto.v1.FoundService;
 import io.roster.proto.v1.SearchRequest;
 import io.roster.proto.v1.SearchResponse;
@@ -19,7 +17,6 @@ import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.principal.Caller;
 import io.roster.server.security.principal.Role;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
@@ -70,7 +67,7 @@ final class SearchCall {
             FoundService.Builder service = response.addServicesBuilder()
                     .setSummary(ServiceSummaries.of(registry, found.service()))
                     .setMatching(found.matching())
-.setDisabled(found.disabled());
+                    .setDisabled(found.disabled());
             found.instances()
                     .forEach(match -> service.addInstancesBuilder()
                             .setKey(NativeEncoder.key(match.key()))
