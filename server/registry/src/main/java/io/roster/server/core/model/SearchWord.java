@@ -2,12 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.core.model;
 
-import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
 import io.roster.server.outcome.RegistryException;
 import io.roster.server.text.ErrorText;
 import io.roster.server.text.Host;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,6 +15,7 @@ public final class SearchWord {
 
     private static final int MAX_CHARACTERS = 256;
     private static final int MAX_WORDS = 8;
+    private static final Pattern WORD = Pattern.compile("\\S+", Pattern.UNICODE_CHARACTER_CLASS);
     private static final Pattern ADDRESS = Pattern.compile("(.*):([0-9]{1,5})");
 
     private final String text;
@@ -47,7 +47,7 @@ public final class SearchWord {
     public static List<SearchWord> allIn(String text) {
         List<String> words = text.length() > MAX_CHARACTERS
                 ? List.of(text)
-                : Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(text);
+                : WORD.matcher(text).results().map(MatchResult::group).toList();
         if (text.length() > MAX_CHARACTERS || words.size() > MAX_WORDS) {
             throw RegistryException.invalid("text", text, ErrorText.FEW_WORDS.of(MAX_WORDS, MAX_CHARACTERS));
         }
