@@ -127,7 +127,6 @@ await seeAt('rolling', 'A rollout is running');
 await seeAt('shop.yaml', 'Listeners: 1');
 await inspect('copy');
 await put('prod', 'raced', 'of a colleague');
-await put('test', 'inherited', 'not previewed');
 await roll('prod', 'started');
 await press('Copy 5 to prod');
 await see('Done: 3. Failed: 4.');

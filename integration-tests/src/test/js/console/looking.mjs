@@ -54,6 +54,6 @@ await fetch(`${base}/roster.v1.Operator/GetServer`, {
 let denied = [];
 while (!denied.some((each) => each.includes('GetServer'))) {
   const { events = [] } = await api('Operator/ListAuditEvents', { kind: 'KIND_DENIED' });
-  denied = events.filter((each) => each.caller in accounts).map((each) => `${each.caller} ${each.action} ${each.target}`);
+  denied = events.map((each) => `${each.caller} ${each.action} ${each.target}`);
 }
 assert.equal(denied.length, 1, denied.join('\n'));

@@ -43,6 +43,8 @@ export function watchRequests() {
   const open = new Set();
   page.on('request', (request) => request.url().includes('/roster.v1.') && open.add(request));
   for (const end of ['requestfinished', 'requestfailed']) page.on(end, (request) => open.delete(request));
+  // A request of an earlier document never ends.
+  page.on('domcontentloaded', () => open.clear());
   return async () => {
     for (let round = 0; round < 3; round++) {
       await page.evaluate(() => new Promise((resolve) => { requestAnimationFrame(() => setTimeout(resolve, 50)); }));

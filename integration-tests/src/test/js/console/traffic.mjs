@@ -20,7 +20,7 @@ await see('a time such as 60s');
 await page.getByLabel('Slow start duration').fill('1h');
 await page.getByLabel('Zone-aware routing').fill('1');
 await click('Save');
-await page.getByRole('alert').waitFor({ state: 'detached' });
+await see('The settings are saved.');
 await page.getByRole('tab', { name: 'Instances' }).click();
 await register('orders', '10.0.0.2', { zone: 'b' });
 await see('20 % of its weight');
@@ -58,9 +58,9 @@ await previewZone();
 assert.deepEqual(await list('serviceName=billing'), ['127.0.0.9']);
 // Consent to empty one service does not cover another.
 for (const late of ['late1', 'late2']) {
-  await register(late, '127.0.0.12', { zone: 'b' });
   await click('Drain');
   await see('No healthy instance will be left in: billing (public/DEFAULT_GROUP)');
+  await register(late, '127.0.0.12', { zone: 'b' });
   await page.getByRole('dialog').getByRole('button', { name: 'Drain' }).press('Enter');
   await page.getByRole('link', { name: late }).waitFor();
   await see('Not applied: the effect has changed.');

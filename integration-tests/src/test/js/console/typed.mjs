@@ -60,6 +60,22 @@ await see('All changes');
 assert.deepEqual(await dialog.locator('ins').allTextContents(), ['+ added: 1\n', '+ name: test\n', '+ size: 9\n', '+ nested:\n+   a: 1\n']);
 await click('Close');
 
+// A comparison ends with the state that it has shown, and a copy skips a source that has changed.
+await put('test', 'pool.yaml', 'size: 10\n');
+await see('One of the two has changed since this comparison.');
+await open('configs?namespace=test');
+await page.getByLabel('Select pool.yaml').check();
+await page.getByLabel('Select shop.yaml').check();
+await click('Copy selected');
+await dialog.getByLabel('Target namespace').selectOption('prod');
+await press('Compare');
+await see('Copy 2 to prod');
+await put('test', 'pool.yaml', 'size: 11\n');
+await press('Copy 2 to prod');
+await see('Done: 1. Failed: 1.');
+assert.equal((await get('prod', 'pool.yaml')).content, 'name: prod\nsize: 1\n');
+await click('Close');
+
 await open('access');
 for (const [name, namespace] of [['typed', 'prod'], ['bare', '']]) {
   await click('New user');

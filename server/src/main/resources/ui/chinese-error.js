@@ -19,6 +19,7 @@ export default {
   FEW_WORDS: '最多 {0} 个词、{1} 个字符',
   VALID_SLOW_START: '时长，例如 60s 或 5m，最长 1d',
   VALID_SAME_ZONE: '每个可用区所需的健康实例数，至少为 1',
+  ONE_PREFIX: '服务前缀和配置前缀只填写其中一个',
   UNRESERVED_KEY: '不用于描述摘除流量的键',
   KEY_CHARACTERS: 'ASCII 字母、数字和 _ : . -',
   NOT_DOTS: '除 . 和 .. 以外的名称',

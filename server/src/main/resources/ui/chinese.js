@@ -97,6 +97,7 @@ export const chinese = {
   'Nothing can be imported until you have corrected or removed the marked configurations in the file.':
     '请先在文件中更正或删除标出的配置，否则无法导入任何内容。',
   'Nothing was saved, because the permission in the fields above has no namespace.': '未保存任何内容，因为上方填写的权限缺少命名空间。',
+  'One of the two has changed since this comparison. Compare again.': '比较之后，其中一方已发生变更。请重新比较。',
   'Only users who may change this configuration can see its listeners.': '只有可以修改此配置的用户才能查看其监听者。',
   'Publish your first configuration': '发布第一个配置',
   'Register your first service': '注册第一个服务',

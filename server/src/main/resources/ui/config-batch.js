@@ -9,6 +9,7 @@ import { nameOf, Outcome, WarningCount } from './config-parts.js';
 import { OpenAsDraft } from './config-promote.js';
 import { Difference } from './difference.js';
 import { Action, Badge, Failure } from './parts.js';
+import { usePoll } from './poll.js';
 import { configHref } from './route.js';
 import { count, t } from './text.js';
 
@@ -16,6 +17,7 @@ import { count, t } from './text.js';
 
 const MAX_NAMED_LISTENERS = 10;
 const MAX_OPEN_DIFFS = 10;
+const CHECK_MS = 2000;
 
 /** Of the contents that one preview keeps. */
 const MAX_CHARACTERS = 20 << 20;
@@ -97,6 +99,12 @@ export function Batch({ tasks, button, done }) {
     }
     setPhase('ended');
   };
+  const watched = useRef();
+  watched.current = phase === 'planned' && tasks.length === 1 && plans[0].isCurrent;
+  const { data: isOutdated } = usePoll(async () => watched.current && !await watched.current(), CHECK_MS);
+  if (isOutdated && phase === 'planned') {
+    return html`<div class="notice" role="status">${t('One of the two has changed since this comparison. Compare again.')}</div>`;
+  }
   const changes = plans.filter((each) => each.run).length;
   const failed = plans.filter((each) => each.error).length;
   const warned = plans.filter((each) => each.error || each.warnings?.some(Boolean) || hasWarnings(each.writeWarnings));

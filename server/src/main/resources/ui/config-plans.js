@@ -25,6 +25,7 @@ import { t } from './text.js';
  * @property {{warnings?: string[]}} [writeWarnings] the server's warnings about the write
  * @property {Audience} [audience] absent if the user may not list listeners
  * @property {import('./config-parts.js').Rejection} [error] why it cannot be done
+ * @property {() => Promise<boolean>} [isCurrent] whether both sides of a comparison are still the same
  * @property {(message: string) => Promise<unknown>} [run] absent if nothing can or must be done
  */
 
@@ -50,11 +51,13 @@ const onRejected = (error) => Promise.reject(error.code === 'aborted' ? changedM
  * @param {ConfigKey} key
  */
 async function releasesOf(key) {
-  /** @type {{grays?: {gray: string, revision: string, rule: {priority?: number}}[], overriddenNamespace?: string}} */
-  const { grays = [], overriddenNamespace } = await call('Config/History', { key });
+  /** @type {{grays?: {gray: string, revision: string, rule: {priority?: number}}[], overriddenNamespace?: string,
+    versions?: {revision: string}[], inherited?: {revision: string}}} */
+  const { grays = [], overriddenNamespace, versions, inherited } = await call('Config/History', { key });
   const rollouts = grays.filter(({ gray, rule }) => gray.startsWith('rollout_') && rule.priority === -1).length;
   const revisions = grays.map((each) => each.revision).join();
-  return { hasRollout: rollouts > 0, hasGray: grays.length > rollouts, revisions, overriddenNamespace };
+  const newest = `${versions?.[0]?.revision} ${inherited?.revision}`;
+  return { hasRollout: rollouts > 0, hasGray: grays.length > rollouts, revisions, newest, overriddenNamespace };
 }
 
 /**
@@ -125,17 +128,19 @@ const draftOf = (source, key, target) => ({
  */
 export async function planCopy(from, namespace) {
   const key = { ...from, namespace };
-  const [source, target, ofSource, releases] = await Promise.all(
-    [stableOf(from), stableOf(key), releasesOf(from), releasesOf(key)]);
+  const [ofSource, releases] = await Promise.all([releasesOf(from), releasesOf(key)]);
+  const [source, target] = await Promise.all([stableOf(from), stableOf(key)]);
+  const isCurrent = async () => (await releasesOf(from)).newest === ofSource.newest && (await releasesOf(key)).newest === releases.newest;
   if (!source) throw new Error(t('Nothing is published in {0}.', from.namespace));
   const warnings = [ofSource.revisions && t('Only the stable version of the source is compared, not its gray versions or rollout.')];
   if (target && source.content === target.content && source.encryptedDataKey === target.encryptedDataKey) {
     const effect = target.inheritedFrom ? t('equal, inherited from {0}', target.inheritedFrom) : t('equal');
-    return { key, effect, warnings: [...warnings, releases.revisions && t('Some clients get another version.')] };
+    return { key, effect, isCurrent, warnings: [...warnings, releases.revisions && t('Some clients get another version.')] };
   }
   const isEncrypted = source.encryptedDataKey || target?.encryptedDataKey;
   const comparison = {
     key,
+    isCurrent,
     effect: target ? t('differs') : t('missing'),
     warnings: [...warnings, ...copyWarnings(source, target),
       releases.hasGray && t('Clients of a gray version keep their version.')],
@@ -152,9 +157,8 @@ export async function planCopy(from, namespace) {
   const request = publication(source, key, target);
   /** @param {string} message */
   const run = async (message) => {
-    // The expected revision covers neither an inherited version nor the start of a rollout.
-    const [inherited, now] = await Promise.all([target?.inheritedFrom ? stableOf(key) : target, releasesOf(key)]);
-    if (inherited?.revision !== target?.revision || now.hasRollout) throw changedMeanwhile();
+    // The expected revision covers neither the source, nor an inherited version, nor the start of a rollout.
+    if (!await isCurrent()) throw changedMeanwhile();
     const origin = t('Copy of revision {0} from {1}', source.revision, from.namespace);
     await call('Config/Publish', { ...request, message: message || origin }).catch(onRejected);
   };

@@ -71,6 +71,9 @@ const namesOf = (effects) => effects.slice(0, MAX_NAMED).map(({ service }) => `$
 function Preview({ request, name, effect: first, onDrained }) {
   const [{ effect, result, progress }, setState] = useState({ effect: first });
   const { data: later } = useCall('Drains/Rehearse', result?.complete ? { selector: request.selector } : null, 'tick', lookUp);
+  // A dry run follows the registry. A question keeps the effect that it has named.
+  const { data: current } = useCall('Drains/Rehearse', result ? null : { selector: request.selector }, 'tick', lookUp);
+  useEffect(() => setState((last) => (current && !last.result ? { effect: current } : last)), [current]);
   const isBack = later && later.instances !== later.alreadyDrained;
   const services = effect.services ?? [];
   const emptied = services.filter((each) => each.loss === 'LOSS_ALL');
@@ -103,7 +106,7 @@ function Preview({ request, name, effect: first, onDrained }) {
       throw error;
     }
   };
-  const status = result ? t('Drained, but not all subscribers have the new list yet.') : effect === first && t('This is a dry run. Nothing has changed yet.');
+  const status = result ? t('Drained, but not all subscribers have the new list yet.') : t('This is a dry run. Nothing has changed yet.');
   return html`${!isBack && html`<${Effect} effect=${result ?? effect} />`}${result?.complete
     ? html`<${DrainResult} isBack=${isBack}>${drainedText(Boolean(result.stillInTraffic))}<//>`
     : html`<p><${Action} main run=${drain} question=${!result && question}>${result ? t('Wait again') : t('Drain')}<//>

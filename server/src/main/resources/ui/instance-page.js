@@ -35,7 +35,7 @@ export function useInstancePage(service) {
     service,
     pageSize: PAGE_ROWS,
     pageNumber: number,
-    text: text.replace(/\S+/g, (word) => states.get(word) ?? word),
+    text: text.replace(new RegExp(t('Weight 0'), 'gi'), 'weight=0').replaceAll('"', '').replace(/\S+/g, (word) => states.get(word) ?? word),
     order: orders.get(order.title),
     descending: order.sign < 0,
   };

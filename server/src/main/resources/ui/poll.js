@@ -24,21 +24,23 @@ export function usePoll(load, pauseMs) {
     let timer = 0;
     let isOpen = true;
     let isRunning = false;
-    let isDenied = false;
+    /** @type {string | undefined} */
+    let failure;
     const poll = async () => {
-      if (document.hidden || isRunning || isDenied) return;
+      if (document.hidden || isRunning || failure === 'permission_denied') return;
       clearTimeout(timer);
       isRunning = true;
       const next = await load().then((data) => ({ data, error: undefined }), (error) => ({ error }));
       isRunning = false;
-      isDenied = next.error?.code === 'permission_denied';
+      failure = next.error?.code;
       if (!isOpen) return;
       setState((/** @type {Polled<T>} */ before) => ({ ...before, ...next }));
       timer = setTimeout(poll, pauseMs);
     };
     poll();
     document.addEventListener('visibilitychange', poll);
-    const stop = onEvent((/** @type {string} */ event) => event === 'connected' && poll());
+    const stop = onEvent((/** @type {string} */ event) => (
+      event === 'connected' || (event === 'tick' && failure === 'unavailable')) && poll());
     return () => {
       isOpen = false;
       stop();

@@ -64,16 +64,16 @@ export function Cluster() {
   const log = data?.durableLog ?? {};
   return html`<div class="head"><h1>${t('Cluster')}</h1><${Scope} namespace=${null} /></div>
     ${data && !error && html`<${MemberProblems} />`}
-    <section class="card"><${Failure} error=${error} />
+    <section class="card members"><${Failure} error=${error} />
     ${data && html`<${Table} caption=${t('Cluster')} rows=${rows} empty=${t('This server is standalone.')} columns=${[
       [t('Server'), (row) => html`<span class="mono">${row.name}</span>`],
       [t('State'), (row) => html`<${Badge} kind=${{ STATE_LOST: 'bad', STATE_COPYING: 'warn' }[row.state] ?? 'good'}>${memberStates[row.state]}<//> ${t('for {0}', duration(row.stateMs))}`],
       [t('Version'), (row) => row.version],
-      [t('Clients with instances'), (row) => count(row.clients), 'number'],
+      [t('Clients with instances'), (row) => (row.state === 'STATE_SELF' ? '-' : count(row.clients)), 'number'],
       [t('Instances'), (row) => count(row.instances), 'number'],
-      [t('Replication lag'), (row) => duration(row.lagMs), 'number'],
+      [t('Replication lag'), (row) => (row.state === 'STATE_LOST' ? t('unknown') : duration(row.lagMs)), 'number'],
       [t('Repairs'), (row) => count(row.repairs), 'number'],
-      [t('Different settings'), (row) => (row.differentSettings ?? []).join(', ')],
+      ...rows.some((row) => row.differentSettings) ? [[t('Different settings'), (row) => row.differentSettings?.join(', ')]] : [],
       ['', (row) => row.state === 'STATE_LOST' && html`<${Action} namespace=${null} label=${`${t('Remove its instances')}: ${row.name}`} question=${t('The instances of clients that have not yet reconnected to another server are removed until they do. Do this only if those clients are down too.')} run=${change('Operator/ForgetMember', row.name)}>${t('Remove its instances')}<//>`, 'actions'],
     ]} />`}
     ${data?.changeable && html`<${Form} submit=${({ member }) => change('Operator/AddMember', member)()} button=${t('Add a server')}>

@@ -49,7 +49,7 @@ const FIELD = /^(?:[a-z_]+(?:\[\d+])?\.)*([a-z_]+)(?:\[(.*)])?$/;
  */
 function labelOf(name, key, place) {
   const names = [key, name.replace(/_(.)/g, (all, letter) => letter.toUpperCase())];
-  const controls = [...place?.querySelectorAll('label > [name]') ?? []];
+  const controls = [...(place?.closest('dialog') ?? place)?.querySelectorAll('label > [name]') ?? []];
   const control = controls.find((each) => names.includes(each.getAttribute('name') ?? '')
     || each.getAttribute('data-fields')?.split(' ').includes(name));
   return control?.closest('label')?.firstChild?.textContent?.trim() || key || name.replaceAll('_', ' ');

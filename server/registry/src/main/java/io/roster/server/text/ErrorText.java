@@ -20,6 +20,7 @@ public enum ErrorText implements Template {
     FEW_WORDS("at most {0} words and {1} characters"),
     VALID_SLOW_START("a time such as 60s or 5m, at most 1d"),
     VALID_SAME_ZONE("the number of healthy instances that a zone needs, at least 1"),
+    ONE_PREFIX("either a service prefix or a configuration prefix"),
     UNRESERVED_KEY("a key that does not describe a drain"),
     KEY_CHARACTERS("ASCII letters, digits and _ : . -"),
     NOT_DOTS("a name other than . and .."),

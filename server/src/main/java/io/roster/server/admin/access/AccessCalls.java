@@ -217,7 +217,7 @@ public final class AccessCalls {
             }
             String config = message.getConfigPrefix();
             if (!config.isEmpty() && !message.getServicePrefix().isEmpty()) {
-                throw RegistryException.invalid("grants.config_prefix", config, "no service_prefix at the same time");
+                throw RegistryException.invalid("grants.config_prefix", config, ErrorText.ONE_PREFIX.of());
             }
             String prefix = io.roster.server.security.principal.Grant.prefixOf(config + message.getServicePrefix());
             if (prefix == null) {

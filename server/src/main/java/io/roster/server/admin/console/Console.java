@@ -11,11 +11,13 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.loop.EventLoop;
 import io.roster.server.outcome.Futures;
+import io.roster.server.outcome.RegistryException;
 import io.roster.server.security.AccessControl;
 import io.roster.server.security.authentication.LoginService;
 import io.roster.server.security.principal.Grant;
 import io.roster.server.security.principal.Permission;
 import io.roster.server.security.principal.Role;
+import io.roster.server.text.ErrorText;
 import io.roster.server.text.Sentence;
 import io.roster.server.transport.http.Exchange;
 import io.roster.server.transport.http.HttpError;
@@ -87,7 +89,7 @@ public final class Console implements Feature {
                 Permission.NONE,
                 exchange -> files.answer(exchange, exchange.parameters().text(FILE, "")));
         router.add("GET", HOME + "events", api, Permission.READ_ANY, this::events);
-        router.add("GET", HOME + "session", api, Permission.READ_ANY, this::session);
+        router.add("GET", HOME + "session", api, Permission.OPTIONAL, this::session);
         router.add("POST", HOME + "login", api, Permission.NONE, this::logIn);
         router.add("POST", HOME + "logout", api, Permission.NONE, this::logOut);
         new SignOnRoutes(access).addTo(router);
@@ -169,6 +171,14 @@ public final class Console implements Feature {
     private void session(Exchange exchange) {
         exchange.setHeader("Cache-Control", "no-store");
         String token = SessionCookie.read(exchange);
+        if (access.isOn()
+                && token == null
+                && exchange.header("Authorization") == null
+                && exchange.caller().authenticatedName().isEmpty()) {
+            // This is how the page learns that it must ask for a login, so it is no denial for the audit log.
+            throw RegistryException.of(RegistryException.Code.UNAUTHENTICATED, ErrorText.NOT_AUTHENTICATED.of());
+        }
+        access.authorizeCall(exchange.caller(), Permission.READ_ANY, "GET " + HOME + "session");
         LoginService logins = access.logins();
         if (token == null || logins == null) {
             describeSession(exchange, logins);

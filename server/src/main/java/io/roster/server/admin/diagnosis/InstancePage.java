@@ -3,6 +3,7 @@
 package io.roster.server.admin.diagnosis;
 
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Doubles;
 import io.roster.proto.v1.ListInstancePageRequest;
 import io.roster.proto.v1.ListInstancePageRequest.Order;
 import io.roster.server.admin.api.NativeDecoder;
@@ -15,14 +16,17 @@ import io.roster.server.text.ErrorText;
 import io.roster.server.text.Host;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The instances of a service that a person wants to see: a filter, an order and a page. Immutable. */
 record InstancePage(
@@ -35,6 +39,7 @@ record InstancePage(
         UNHEALTHY,
         DRAINED,
         DISABLED,
+        WEIGHTLESS,
         HEALTHY
     }
 
@@ -46,11 +51,13 @@ record InstancePage(
     record Row<T>(T source, Instance instance, boolean isDrained, String zone, String app) {
 
         List<State> states() {
-            State health = instance.isHealthy() ? State.HEALTHY : State.UNHEALTHY;
-            if (isDrained) {
-                return List.of(health, State.DRAINED);
+            List<State> states = new ArrayList<>(instance.isHealthy() ? List.of() : List.of(State.UNHEALTHY));
+            if (isDrained || !instance.isEnabled()) {
+                states.add(isDrained ? State.DRAINED : State.DISABLED);
+            } else if (instance.weight() == 0) {
+                states.add(State.WEIGHTLESS);
             }
-            return instance.isEnabled() ? List.of(health) : List.of(health, State.DISABLED);
+            return states.isEmpty() ? List.of(State.HEALTHY) : states;
         }
     }
 
@@ -127,7 +134,9 @@ record InstancePage(
             // An operator may drain all that match, so zone=z1 must not find z10.
             String key = text.substring(0, equals);
             String value = text.substring(equals + 1);
-            return value.equalsIgnoreCase(instance.metadata().get(key))
+            String stored = instance.metadata().get(key);
+            return (stored != null && Stream.of(stored.split(" ")).anyMatch(value::equalsIgnoreCase))
+                    || (key.equals("weight") && Objects.equals(Doubles.tryParse(value), instance.weight()))
                     || (key.equals("zone") && value.equalsIgnoreCase(row.zone()))
                     || (key.equals("cluster")
                             && value.equalsIgnoreCase(instance.key().cluster()));

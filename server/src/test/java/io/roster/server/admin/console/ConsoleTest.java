@@ -132,7 +132,7 @@ class ConsoleTest {
                     .contains("default-src 'none'", "script-src 'self'");
             total += file.body().length;
         }
-        assertThat(total).as("compressed bytes of %s", names).isLessThan(267_000);
+        assertThat(total).as("compressed bytes of %s", names).isLessThan(268_000);
     }
 
     @Test
@@ -230,7 +230,7 @@ class ConsoleTest {
     /** Reads events until one has this name, and returns its id. */
     private static String awaitEvent(InputStream events, String name) throws IOException {
         StringBuilder read = new StringBuilder();
-        Pattern event = Pattern.compile("event: " + name + "\nid: (\\S+)\ndata: \\{}\n\n");
+        Pattern event = Pattern.compile("event: " + name + "\nid: (\\S+)\ndata: \\{.*}\n\n");
         Matcher found = event.matcher(read);
         while (!found.find()) {
             read.append(new String(new byte[] {(byte) events.read()}, StandardCharsets.US_ASCII));
@@ -239,11 +239,9 @@ class ConsoleTest {
         return found.group(1);
     }
 
-    /** No test sends heartbeats, and their absence would be a change. */
     private void register(String ip) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port()
-                        + "/nacos/v1/ns/instance?serviceName=orders&port=80&ip=" + ip
-                        + "&metadata=preserved.heart.beat.timeout=3600000,preserved.ip.delete.timeout=3600000"))
+                        + "/nacos/v1/ns/instance?serviceName=orders&port=80&ip=" + ip))
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         assertThat(client.send(request, BodyHandlers.ofString()).body()).isEqualTo("ok");

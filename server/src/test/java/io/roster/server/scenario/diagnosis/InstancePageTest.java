@@ -24,20 +24,24 @@ class InstancePageTest extends Sites {
         site.register("web", Site.instance(1).setIp("127.0.0.10").setWeight(2).putMetadata("zone", "z1"));
         site.register(
                 "web", Site.instance(2).setIp("127.0.0.9").setEnabled(false).putMetadata("zone", "z10"));
-        site.register("web", Site.instance(3).setIp("localhost").setHealthy(false));
+        site.register(
+                "web", Site.instance(3).setIp("localhost").setHealthy(false).putMetadata("team", "red fox"));
         site.register("web", Site.instance(4).setIp("::1").setWeight(0).setCluster("east"));
 
         assertThat(ports(site, request())).containsExactly(3, 2, 1, 4);
         assertThat(ports(site, request().setOrder(Order.ORDER_ADDRESS))).containsExactly(2, 1, 4, 3);
-        assertThat(ports(site, request().setOrder(Order.ORDER_STATE))).containsExactly(3, 2, 1, 4);
+        assertThat(ports(site, request().setOrder(Order.ORDER_STATE))).containsExactly(3, 2, 4, 1);
         assertThat(ports(site, request().setOrder(Order.ORDER_WEIGHT).setDescending(true)))
                 .containsExactly(1, 3, 2, 4);
         assertThat(ports(site, request().setText("zone=Z1"))).containsExactly(1);
         assertThat(ports(site, request().setText("z1"))).containsExactly(2, 1);
-        assertThat(ports(site, request().setText("healthy z1 disab"))).containsExactly(2);
+        assertThat(ports(site, request().setText("z1 disab"))).containsExactly(2);
+        assertThat(ports(site, request().setText("healthy"))).containsExactly(1);
+        assertThat(ports(site, request().setText("weight=0"))).containsExactly(4);
+        assertThat(ports(site, request().setText("team=red fox"))).containsExactly(3);
         assertThat(ports(site, request().setText("cluster=east"))).containsExactly(4);
         assertThat(ports(site, request().setText("0:0:0:0:0:0:0:1"))).containsExactly(4);
-        assertThat(page(site, request().setText("healthy").setPageSize(2).setPageNumber(7)).toBuilder()
+        assertThat(page(site, request().setText("default").setPageSize(2).setPageNumber(7)).toBuilder()
                         .clearClaims()
                         .build())
                 .isEqualTo(ListInstancePageResponse.newBuilder()
