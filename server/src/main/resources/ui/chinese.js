@@ -20,6 +20,8 @@ export const chinese = {
   'A selected instance is not drained, because the drain was ended or the instance has just registered.':
     '有选中的实例未摘除流量：摘除已被结束，或该实例刚刚注册。',
   'Add this to {0}:': '将以下内容添加到 {0}：',
+  'An application registers itself, with the Java SDK, the Spring Boot starter or a Nacos client. Give it the address of this server.':
+    '应用通过 Java SDK、Spring Boot starter 或 Nacos 客户端自行注册。只需为它配置此服务器的地址。',
   'An export file holds only one namespace.': '一个导出文件只能包含一个命名空间。',
   'A migration is running. Before you stop an instance, make sure that it is disabled in the source too.':
     '迁移正在进行。停止实例前，请确认它在源注册中心也已被禁用。',
@@ -100,6 +102,7 @@ export const chinese = {
   'One of the two has changed since this comparison. Compare again.': '比较之后，其中一方已发生变更。请重新比较。',
   'Only users who may change this configuration can see its listeners.': '只有可以修改此配置的用户才能查看其监听者。',
   'Publish your first configuration': '发布第一个配置',
+  'Register a service': '注册服务',
   'Register your first service': '注册第一个服务',
   'Remove this key from the override': '从覆盖值中移除该键',
   'Removes these instances. An application that still runs can register them again within seconds; to keep it out of traffic, choose Drain.':

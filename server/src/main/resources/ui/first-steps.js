@@ -94,7 +94,7 @@ export function FirstService() {
 /** @returns {unknown} */
 export function FirstConfig() {
   if (!mayWrite({ namespace: namespace() })) return html`<p class="soft">${t('There is no configuration here that you may see.')}</p>`;
-  const options = `--server ${server}${root}${namespace() && ` -n ${namespace()}`}${access.user && ` --user '${access.user}'`}`;
+  const options = `--server ${root ? location.origin + root : server}${namespace() && ` -n ${namespace()}`}${access.user && ` --user '${access.user}'`}`;
   return html`<div class="first-steps"><h2>${t('Publish your first configuration')}</h2>
     <p class="soft">${t('A configuration is a named text, such as a YAML file, that applications read and follow.')}</p>
     ${snippet(t('Choose New configuration above, or run:'), `echo 'pool-size: 10' | roster config put orders.yaml ${options}`)}</div>`;

@@ -4,6 +4,7 @@
 // The map of many services and their subscriptions, on which the page Dependencies opens.
 import { html, useMemo, useRef, useState } from './preact.js';
 import { call } from './api.js';
+import { FirstService } from './first-steps.js';
 import { Arrow, Card, Gaps, NodeLink, useWidth } from './graph-drawing.js';
 import { layOutMap } from './graph-map-layout.js';
 import { graphHref, health, keyOf } from './graph-nodes.js';
@@ -109,7 +110,7 @@ function Found({ text }) {
   ];
   return html`<div class="graph" ref=${element}><${Failure} error=${error} />
     ${!data && !error && html`<p class="soft">${t('Waiting for the server')}</p>`}
-    ${data?.total === 0 && html`<p class="soft">${t('There is no such service.')}</p>`}
+    ${data?.total === 0 && (text ? html`<p class="soft">${t('There is no such service.')}</p>` : html`<${FirstService} />`)}
     ${data && data.total > graphs.length && html`<div class="notice">${
     t('The map starts from the first {0} of {1} services. Search for a service, or select a namespace.',
     count(graphs.length), count(data.total))}</div>`}

@@ -7,6 +7,8 @@ import { t } from './text.js';
 
 /** Each task names the page of the manual that has the details. */
 const tasks = [
+  [t('Register a service'), 'getting-started.md',
+    t('An application registers itself, with the Java SDK, the Spring Boot starter or a Nacos client. Give it the address of this server.')],
   [t('Find something'), 'console.md',
     t('Press / or Ctrl+K, and type a part of a name or the beginning of an IP address. The search covers all namespaces that you may read.')],
   [t('Find out why an instance gets no calls'), 'troubleshooting.md',

@@ -59,17 +59,18 @@ export function useInstancePage(service) {
     next: (pageNumber + 1) * PAGE_ROWS < matching ? turn(1) : null,
   };
   const rows = claims.map(rowOf);
+  const summary = (text || total > PAGE_ROWS)
+    && t('{0} of {1} {1|instance|instances}', count(text ? matching : rows.length), count(total));
   return {
     isLoaded: Boolean(data),
     error,
     reload,
     rows,
     serving,
-    summary: data && (text || total > PAGE_ROWS) && t('{0} of {1} {1|instance|instances}', count(text ? matching : rows.length), count(total)),
     /** The properties of the Table. */
     table: {
       rows,
-      search: { text, onInput, hint: t('Filter: IP, state, zone=a') },
+      search: { text, onInput, summary, hint: t('Filter: IP, state, zone=a') },
       paged: { order, onSort: (/** @type {object} */ next) => setView({ order: next, number: 0 }), position },
     },
   };

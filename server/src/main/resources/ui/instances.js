@@ -87,7 +87,7 @@ const columnsFor = (rows) => [
 
 /** @param {{ service: import('./claims.js').Service }} props */
 export function Instances({ service }) {
-  const { isLoaded, error, reload, rows, serving, summary, table } = useInstancePage(service);
+  const { isLoaded, error, reload, rows, serving, table } = useInstancePage(service);
   const [explained, explain] = useState(null);
   /** @type {[OpenDialog[], (next: (open: OpenDialog[]) => OpenDialog[]) => void]} */
   const [dialogs, setDialogs] = useState([]);
@@ -114,7 +114,6 @@ export function Instances({ service }) {
   return html`<section class="card instances"><${Failure} error=${error} />
     ${isLoaded && html`<${Table} caption=${t('Instances')} ...${table} empty=${t('No instance is registered.')}
       columns=${[...columnsFor(rows), why]} selection=${toolbar} />`}
-    ${summary && html`<p class="soft" role="status">${summary}</p>`}
     ${explained && html`<${Explanation} service=${service} row=${explained} onClose=${() => explain(null)} />`}
     ${dialogs.map((dialog) => html`
       <${InstanceDialog} ...${dialog} service=${service} serving=${serving} onClose=${() => close(dialog)} />`)}
@@ -123,9 +122,8 @@ export function Instances({ service }) {
 
 /** For users who may only read the service. @param {{ service: import('./claims.js').Service }} props */
 export function ReadOnlyInstances({ service }) {
-  const { isLoaded, error, rows, summary, table } = useInstancePage(service);
+  const { isLoaded, error, rows, table } = useInstancePage(service);
   return html`<section class="card"><${Failure} error=${error} />
     ${isLoaded && html`<${Table} caption=${t('Instances')} ...${table} empty=${t('No instance is registered.')}
-      columns=${columnsFor(rows)} />`}
-    ${summary && html`<p class="soft" role="status">${summary}</p>`}</section>`;
+      columns=${columnsFor(rows)} />`}</section>`;
 }

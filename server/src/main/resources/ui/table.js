@@ -108,7 +108,8 @@ function usePage(view, pageRows) {
  * @param {boolean} [props.filter] whether there is a filter field; by default, long tables have one
  * @param {number} [props.pageRows] how many rows a page has; by default, all
  * @param {Source} [props.source]
- * @param {{text: string, onInput: (text: string) => void, hint?: string}} [props.search] a filter that the server applies
+ * @param {{text: string, onInput: (text: string) => void, hint?: string, summary?: unknown}} [props.search]
+ *   a filter that the server applies
  * @param {{order: Order, onSort: (order: Order) => void, position: Position}} [props.paged] the server sorts and pages
  * @param {boolean} [props.truncated] whether the list has reached a limit of the server
  * @param {(rows: Row[], clear: () => void) => unknown} [props.selection] the toolbar; also called with no rows
@@ -156,6 +157,7 @@ export function Table({
       ${hasFilter && html`<input type="search" aria-label=${t('Filter rows')} placeholder=${remote?.hint ?? t('Filter rows')}
         maxlength="256" value=${remote?.text ?? search}
         onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => (remote?.onInput ?? setSearch)(target.value)} />`}
+      ${remote?.summary && html`<strong role="status">${remote.summary}</strong>`}
       ${selection?.(selected, () => select([]))}
       <span class="soft" aria-live="polite">${selected.length > 0 && t('{0} selected', selected.length)}</span>
     </div>`}
