@@ -45,7 +45,7 @@ await results.waitFor({ state: 'detached' });
 // Enter opens the result of the typed text, also before it has arrived.
 await field.fill('127.0.1.2');
 await page.keyboard.press('Enter');
-await page.waitForURL(/#\/service\/prod\/DEFAULT_GROUP\/orders$/);
+await page.waitForURL(/#\/service\/prod\/DEFAULT_GROUP\/orders\?filter=127\.0\.1\.2%3A80$/);
 
 await open('deployments?namespace=prod');
 await page.getByLabel('Drain by').selectOption('zone');

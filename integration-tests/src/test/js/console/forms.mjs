@@ -11,7 +11,7 @@ import { logIn } from './secured.mjs';
 // Each form is submitted twice, and must act once. An error in the browser's console fails the scenario.
 await page.addInitScript(() => {
   addEventListener('submit', ({ isTrusted, target }) => {
-    if (isTrusted) target.dispatchEvent(new SubmitEvent('submit', { cancelable: true }));
+    if (isTrusted && target.checkValidity()) target.dispatchEvent(new SubmitEvent('submit', { cancelable: true }));
   });
   const send = fetch;
   const open = new Set();

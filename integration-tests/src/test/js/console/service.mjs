@@ -63,12 +63,17 @@ await dialog.locator('[name=weight]:focus').fill('3');
 await dialog.getByLabel('Metadata key').fill('tier');
 await dialog.getByLabel('Value').fill('gold');
 await override('10.0.0.2', { weight: 5 });
-await before('SetOverride', () => override('10.0.0.1', { metadata: { team: 'shop' } }));
+// The dialog sends the requests for both instances at the same time.
+await page.route('**/SetOverride', async (route) => {
+  if (route.request().postDataJSON().instance.ip === '10.0.0.1') await override('10.0.0.1', { metadata: { team: 'shop' } });
+  await route.continue();
+});
 await page.keyboard.press('Enter');
 await dialog.getByRole('listitem').filter({ hasText: '10.0.0.1:' }).getByText('done').waitFor();
 await dialog.getByRole('listitem').filter({ hasText: '10.0.0.2:' }).getByText('the override: weight=5').waitFor();
 assert.deepEqual((await overrideOf('10.0.0.1')).metadata, { team: 'shop', tier: 'gold' });
 assert.equal((await overrideOf('10.0.0.2')).weight, 5);
+await page.unroute('**/SetOverride');
 await checkAccessibility('a partial failure');
 await shot('service-conflict');
 await click('Close');
