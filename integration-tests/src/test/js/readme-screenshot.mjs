@@ -31,7 +31,7 @@ const pictures = [
     await page.getByRole('listbox').waitFor();
   }],
   ['console-dependencies', 'graph?namespace=prod', 520, (page) => page.locator('.graph-node').first().waitFor()],
-  ['console-drain', 'deployments?namespace=prod', 640, async (page) => {
+  ['console-drain', 'deployments?namespace=prod', 670, async (page) => {
     await page.getByLabel('Drain by').selectOption('zone');
     await page.getByLabel('Zone', { exact: true }).fill('zone-b');
     await page.getByRole('button', { name: 'Dry run' }).click();
