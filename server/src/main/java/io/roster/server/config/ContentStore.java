@@ -155,12 +155,14 @@ public final class ContentStore implements AutoCloseable {
      */
     public ContentDigest put(byte[] content) {
         ContentDigest digest = ContentDigest.of(content);
-        if (unwritten.putIfAbsent(digest, content) == null) {
-            if (unwrittenBytes.addAndGet(content.length) > MAX_UNWRITTEN_BYTES) {
-                write(Map.of(digest, content));
-            } else if (isWritingPlanned.compareAndSet(false, true)) {
-                writes.after(WRITE_AFTER_MS, this::writeLater);
-            }
+        if (!unwritten.containsKey(digest) && unwrittenBytes.get() + content.length > MAX_UNWRITTEN_BYTES) {
+            // It must not wait among the others, or a repeated attempt would take it for stored.
+            write(Map.of(digest, content));
+        } else if (unwritten.putIfAbsent(digest, content) == null) {
+            unwrittenBytes.addAndGet(content.length);
+        }
+        if (!unwritten.isEmpty() && isWritingPlanned.compareAndSet(false, true)) {
+            writes.after(WRITE_AFTER_MS, this::writeLater);
         }
         cache(digest, content);
         return digest;

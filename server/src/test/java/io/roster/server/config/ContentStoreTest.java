@@ -3,11 +3,13 @@
 package io.roster.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Strings;
 import com.google.common.primitives.Ints;
 import io.roster.server.loop.Threads;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +42,22 @@ class ContentStoreTest {
             assertThat(filesAfterClosing.get()).containsExactly(name);
             assertThat(other.join()).containsExactly(name);
         }
+    }
+
+    @Test
+    void aContentThatFitsNeitherMemoryNorTheDiskIsRejectedEachTime(@TempDir Path folder) throws IOException {
+        Path obstacle = Files.createFile(folder.resolve("configs"));
+        ContentStore store = new ContentStore(obstacle);
+        ContentDigest waiting = store.put(new byte[(int) ContentStore.CACHE_BYTES]);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> store.put(content(1))).isInstanceOf(UncheckedIOException.class);
+        }
+
+        Files.delete(obstacle);
+        ContentDigest later = store.put(content(1));
+        store.close();
+        assertThat(new ContentStore(obstacle).hasAll(Stream.of(waiting, later))).isTrue();
     }
 
     @Test
