@@ -53,7 +53,7 @@ await call('Operator/SetOverride', { service, instance, weight: 3 });
 await page.getByRole('cell', { name: '3', exact: true }).waitFor();
 await click('Change');
 await change('roster.drained.zone', 'a');
-await see('Metadata key: "roster.drained.zone" is not valid. Expected: a key that does not describe a drain.');
+await see('The key roster.drained.zone is reserved for drains.');
 await change('zone', '', true);
 await see('No override has set zone.');
 await change(' version ', ' 2 ');

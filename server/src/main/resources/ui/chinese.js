@@ -115,6 +115,7 @@ export const chinese = {
   'Start the server with it. For the certificate, see security.md in the manual:':
     '使用该文件启动服务器。关于证书，请参阅手册中的 security.md：',
   'The data is {0} old.': '数据是 {0}前的。',
+  'The key {0} is reserved for drains.': '键 {0} 保留给摘除流量使用。',
   'The password is right, but this account has no permission. Ask an operator for one.': '密码正确，但此账号没有任何权限。请联系运维人员授权。',
   'The server does not respond. The page recovers by itself when it does.': '服务器没有响应。恢复响应后，页面会自动更新。',
   'The server has not responded. Check whether the change was made before you repeat it.': '服务器未响应。重试之前，请先确认该变更是否已生效。',

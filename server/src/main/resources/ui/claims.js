@@ -92,6 +92,8 @@ export async function removeOverride(service, shown) {
 export async function change(service, shown, fields) {
   const [weight, key, value] = [fields.weight, fields.key.trim(), fields.value.trim()];
   if (!key && (value || fields.removes || !weight)) throw new Error(t('Enter a weight, or a metadata key with its value.'));
+  // The server ignores these keys, because scripts send them back.
+  if (/^roster\.drained[.-]/.test(key)) throw new Error(t('The key {0} is reserved for drains.', key));
   if (fields.removes && value) throw new Error(t('Leave the value empty to remove the key.'));
   if (fields.removes && !Object.hasOwn(shown.overridden.metadata ?? {}, key)) {
     throw new Error(t('No override has set {0}. Only the application can remove a key that it registers.', key));

@@ -120,9 +120,11 @@ record InstancePage(
     /** IPv4 addresses by value, then IPv6 addresses, and then host names. */
     private static String addressRank(InstanceKey key) {
         InetAddress address = Host.address(key.ip());
-        String host = address == null
-                ? 'z' + key.ip()
-                : (address instanceof Inet4Address ? '4' : '6') + HexFormat.of().formatHex(address.getAddress());
+        String host = 'z' + key.ip();
+        if (address != null) {
+            host = (address instanceof Inet4Address ? '4' : '6')
+                    + HexFormat.of().formatHex(address.getAddress());
+        }
         return host + ' ' + HexFormat.of().toHexDigits(key.port());
     }
 

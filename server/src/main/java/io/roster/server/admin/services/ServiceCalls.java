@@ -140,7 +140,6 @@ public final class ServiceCalls {
     private OverrideRequest edit(SetOverrideRequest request) {
         ServiceName service = decoder.service(request.getService());
         InstanceKey key = decoder.instanceKey(request.getInstance());
-        var unused = unreserved("added_metadata", request.getAddedMetadataMap().keySet());
         return new OverrideRequest(
                 new SetOverride(service, key, patch(request), SetOverride.Condition.LASTING),
                 decoder.metadata(request.getAddedMetadataMap()),
