@@ -52,7 +52,7 @@ class FullQuotaIT {
 
     /** The errors that name a limit of the response. */
     private static final Pattern TOO_LARGE =
-            Pattern.compile("bytes of a response|Nacos clients accept at most|instances together|count is over limit");
+            Pattern.compile("bytes of a response|Nacos clients accept at most|count is over limit");
 
     private static final Predicate<String> CLOSED = Pattern.compile(
                     "code=UNAVAILABLE, description=(Network closed|io exception)")

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
@@ -86,6 +88,11 @@ final class SmallServer implements AutoCloseable {
                   {"name": "operator", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}
                 ]}
                 """.formatted(READER.sha256(), WRITER.sha256(), OPERATOR.sha256()));
+    }
+
+    /** The main port. */
+    InetSocketAddress address() {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     HttpPort http() {

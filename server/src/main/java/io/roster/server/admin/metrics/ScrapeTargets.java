@@ -3,7 +3,7 @@
 package io.roster.server.admin.metrics;
 
 import com.google.common.collect.Iterators;
-import com.google.common.collect.Lists;
+import com.google.common.primitives.Bytes;
 import io.roster.server.core.model.Instance;
 import io.roster.server.core.model.ListConsumer;
 import io.roster.server.core.model.Listing;
@@ -13,14 +13,17 @@ import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.state.Registry;
 import io.roster.server.security.AccessControl;
 import io.roster.server.transport.http.Exchange;
-import io.roster.server.transport.http.HttpError;
-import java.util.ArrayList;
+import io.roster.server.transport.http.Json;
+import io.roster.server.transport.http.ResponsePages;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ScrapeTargets(Registry registry, AccessControl access) {
 
-    /** The most instances in one answer: it is encoded as a whole. */
-    private static final int MAX_TARGETS = 10_000;
-
     /** The loops are asked for so many services at a time. */
-    private static final int BATCH = 16;
+    private static final int BATCH = 64;
 
     /** Answers with the instances of one service, of one namespace or of all that the caller may read. */
     public void send(
@@ -47,64 +47,67 @@ public record ScrapeTargets(Registry registry, AccessControl access) {
         Iterator<ServiceName> names = Iterators.filter(
                 registry.inheritance().names(namespace, null, null),
                 name -> (service == null || name.name().equals(service)) && readable.test(name));
-        new Response(exchange, Iterators.partition(names, BATCH), namespace != null, target).collect();
+        exchange.streamJson(new Pages(Iterators.partition(names, BATCH), namespace != null, target));
     }
 
-    /** One response while it is collected. Its steps run one after the other. */
-    private final class Response {
-        private final Exchange exchange;
+    /** One JSON array. Each page has the targets of a batch of services. */
+    private final class Pages implements ResponsePages {
         private final Iterator<List<ServiceName>> batches;
         private final boolean inherits;
         private final BiFunction<ServiceName, Instance, ScrapeTarget> target;
+        private boolean hasEnded;
 
-        /** The labels of a target are created only while it is encoded. */
-        private final List<Supplier<ScrapeTarget>> targets = new ArrayList<>();
-
-        private int services;
+        /** Whether a target has opened the array. */
+        private boolean isOpen;
 
         /** @param inherits false among all namespaces, where an instance is a target only in its own one */
-        Response(
-                Exchange exchange,
+        Pages(
                 Iterator<List<ServiceName>> batches,
                 boolean inherits,
                 BiFunction<ServiceName, Instance, ScrapeTarget> target) {
-            this.exchange = exchange;
             this.batches = batches;
             this.inherits = inherits;
             this.target = target;
         }
 
-        void collect() {
-            if (!batches.hasNext()) {
-                exchange.json(200, Lists.transform(targets, Supplier::get));
-                return;
-            }
-            List<CompletableFuture<ServiceFacts>> batch = batches.next().stream()
-                    .map(name -> registry.facts(name).thenApply(this::reserve))
-                    .toList();
-            exchange.answerWhen(CompletableFuture.allOf(batch.toArray(new CompletableFuture<?>[0])), done -> {
-                batch.stream().map(CompletableFuture::join).forEach(this::add);
-                collect();
-            });
+        @Override
+        public boolean hasNext() {
+            return !hasEnded;
         }
 
-        private ServiceFacts reserve(ServiceFacts facts) {
+        @Override
+        public CompletableFuture<Iterator<byte[]>> next(IntConsumer reserve) {
+            List<CompletableFuture<ServiceFacts>> batch = Iterators.getNext(batches, List.<ServiceName>of()).stream()
+                    .map(name -> registry.facts(name).thenApply(facts -> reserved(facts, reserve)))
+                    .toList();
+            hasEnded = !batches.hasNext();
+            // The iterators are lazy, so the loop that completes the batch encodes nothing.
+            return CompletableFuture.allOf(batch.toArray(new CompletableFuture<?>[0]))
+                    .thenApply(all -> Iterators.concat(
+                            Iterators.concat(Iterators.transform(batch.iterator(), facts -> encoded(facts.join()))),
+                            hasEnded ? end() : Collections.emptyIterator()));
+        }
+
+        private static ServiceFacts reserved(ServiceFacts facts, IntConsumer reserve) {
             for (ServiceFacts level = facts; level != null; level = level.parent()) {
-                exchange.reserveList(level.instances());
+                reserve.accept(Exchange.RESULT_ELEMENT_BYTES * level.instances().size());
             }
             return facts;
         }
 
-        private void add(ServiceFacts facts) {
-            List<Instance> instances = instancesOf(inherits ? facts : facts.withParent(null));
-            if (++services > 1 && targets.size() + instances.size() > MAX_TARGETS) {
-                throw HttpError.illegal(
-                        "serviceName",
-                        "the services have more than " + MAX_TARGETS
-                                + " instances together. Ask for one service or one namespace.");
-            }
-            ServiceName service = facts.service();
-            instances.forEach(instance -> targets.add(() -> target.apply(service, instance)));
+        private Iterator<byte[]> encoded(ServiceFacts facts) {
+            return Iterators.transform(
+                    instancesOf(inherits ? facts : facts.withParent(null)).iterator(), instance -> {
+                        byte[] before = {(byte) (isOpen ? ',' : '[')};
+                        isOpen = true;
+                        return Bytes.concat(before, Json.bytes(target.apply(facts.service(), instance)));
+                    });
+        }
+
+        private Iterator<byte[]> end() {
+            return Stream.generate(() -> (isOpen ? "]" : "[]").getBytes(StandardCharsets.US_ASCII))
+                    .limit(1)
+                    .iterator();
         }
     }
 

@@ -20,6 +20,7 @@ import io.roster.server.transport.UnreadResponses;
 import io.roster.server.transport.netty.Connections;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ public final class Exchange {
     private static final long MAX_WAIT_MS = 30_000;
 
     /** An element of a result and the objects that are derived from it, by estimate. */
-    private static final long RESULT_ELEMENT_BYTES = 256;
+    public static final int RESULT_ELEMENT_BYTES = 256;
 
     private static final byte[] NOTHING = new byte[0];
 
@@ -161,7 +162,7 @@ public final class Exchange {
 
     /** The same for a list of small objects, such as the registrations of a service. Returns the list. */
     public <T> List<T> reserveList(List<T> result) {
-        reserveResult(RESULT_ELEMENT_BYTES * result.size());
+        reserveResult((long) RESULT_ELEMENT_BYTES * result.size());
         return result;
     }
 
@@ -499,19 +500,22 @@ public final class Exchange {
      * connection.
      */
     public void stream(String type, Iterator<byte[]> parts) {
-        byte[] first = StreamedResponse.nextChunk(parts);
-        if (!parts.hasNext()) {
-            send(200, type, first);
-            return;
-        }
-        StreamedResponse rest = new StreamedResponse(this, connection, parts);
-        if (!rest.hasRoom()) {
+        new StreamedResponse(this, connection, type, null).send(parts);
+    }
+
+    /** The same for JSON whose data is not at hand yet. */
+    public void streamJson(ResponsePages pages) {
+        new StreamedResponse(this, connection, JSON, pages).send(Collections.emptyIterator());
+    }
+
+    /** Sends the head of a {@link StreamedResponse}, or fails if there is no room for its body. */
+    void beginChunks(String type, boolean hasRoom) {
+        if (!hasRoom) {
             response.removeEncoding();
             throw handler.unreadResponses().refusal();
         }
         response.beginChunks(type, head.protocolVersion());
         forget();
-        rest.send(first);
     }
 
     /** Answers without a body. */
