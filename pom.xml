@@ -39,6 +39,7 @@ SPDX-License-Identifier: Apache-2.0
     <module>proto</module>
     <module>proto/server</module>
     <module>server/registry</module>
+    <module>server/load-generator</module>
     <module>server</module>
     <module>client-sdk</module>
     <module>client-sdk/bom</module>
@@ -170,6 +171,11 @@ SPDX-License-Identifier: Apache-2.0
       <dependency>
         <groupId>io.roster</groupId>
         <artifactId>roster-registry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.roster</groupId>
+        <artifactId>roster-load-generator</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -660,6 +666,7 @@ SPDX-License-Identifier: Apache-2.0
                   <sort>
                     <fileset dir="${maven.multiModuleProjectDirectory}"
                              includes="pom.xml server/pom.xml server/src/main/** server/registry/pom.xml server/registry/src/main/**
+                                       server/load-generator/pom.xml server/load-generator/src/main/**
                                        proto/src/** proto/server/src/** client-sdk/src/main/java/**/shared/**"/>
                   </sort>
                 </concat>

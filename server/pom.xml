@@ -24,6 +24,10 @@ SPDX-License-Identifier: Apache-2.0
     </dependency>
     <dependency>
       <groupId>io.roster</groupId>
+      <artifactId>roster-load-generator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
       <artifactId>roster-proto</artifactId>
     </dependency>
     <!-- Other registries' protocols, messages between servers, and saved data. -->

@@ -54,6 +54,9 @@ final class Help {
                                    services and configurations.
               jmh                  The registry core without the network.
 
+            The harness starts all its servers. To test one that is already running,
+            use roster load-test.
+
             A server gets the launcher's JVM options only if its jar is named
             roster-server.jar, and the script roster and roster-server.jsa are beside it.
             To compare two builds, leave each jar in its directory server/target.

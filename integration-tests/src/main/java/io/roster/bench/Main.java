@@ -287,8 +287,6 @@ public final class Main implements Callable<Integer> {
             checkCeiling();
         } else if (!other.equals(PLAIN) && !Files.isRegularFile(Path.of(other))) {
             throw new BenchException("--vs: " + other + " (expected: ceiling, plain or the path of a server jar)");
-        } else if (!servers.areLaunched()) {
-            throw new BenchException("--vs: " + other + " with --target (expected: ceiling, or no --target)");
         }
     }
 
@@ -301,8 +299,7 @@ public final class Main implements Callable<Integer> {
                 || other != null
                 || !servers.canBeRepeated()
                 || !Files.exists(Path.of("/proc/self/schedstat"))) {
-            throw new BenchException(
-                    "--slow-pushes (expected: churn or streams on Linux, without --vs, --nodes and --target)");
+            throw new BenchException("--slow-pushes (expected: churn or streams on Linux, without --vs and --nodes)");
         }
         if (Files.isDirectory(file) || !Files.isWritable(file.toAbsolutePath().resolveSibling("."))) {
             throw new BenchException("--slow-pushes: " + file + " (expected: a file in a writable directory)");
@@ -355,19 +352,18 @@ public final class Main implements Callable<Integer> {
         }
         if (!possible.contains(wanted)) {
             throw new BenchException("workload: " + workload + " with --wire=" + wireName
-                    + (servers.canBeRepeated() ? "" : " and --target or --nodes") + " (expected: "
+                    + (servers.canBeRepeated() ? "" : " and --nodes") + " (expected: "
                     + possible.stream().map(Workload::name).toList() + ')');
         }
         return List.of(wanted);
     }
 
-    /** Growth compares servers of different load, so the harness must start them; and it needs a protocol with pushes. */
+    /** Growth compares servers of different load, and needs a protocol with pushes. */
     private boolean includesGrowth(WireProtocol wire) {
-        boolean possible = wire.hasPushes() && servers.areLaunched();
+        boolean possible = wire.hasPushes();
         if (Growth.NAME.equals(workload) && !possible) {
-            throw new BenchException("workload: growth with --wire=" + wireName
-                    + (servers.areLaunched() ? "" : " and --target")
-                    + " (expected: --wire=native or --wire=nacos, without --target)");
+            throw new BenchException(
+                    "workload: growth with --wire=" + wireName + " (expected: --wire=native or --wire=nacos)");
         }
         return possible && (Growth.NAME.equals(workload) || "all".equals(workload));
     }

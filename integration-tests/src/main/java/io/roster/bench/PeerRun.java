@@ -38,8 +38,9 @@ final class PeerRun {
 
     static final String NAME = "peers";
 
-    /** The server of {@code --target} takes the place of this registry. */
-    private static final String NACOS = "nacos";
+    /** Columns that are left out with others. */
+    private static final Map<String, List<String>> VARIANTS =
+            Map.of("nacos-no-delay", List.of("nacos"), "ceiling-nacos", List.of("ceiling", "roster-nacos"));
 
     private static final String STREAMS_WORKLOAD = "churn";
 
@@ -63,7 +64,7 @@ final class PeerRun {
             paramLabel = "PEER",
             split = ",",
             description =
-                    "Leave out these columns (peers only): roster-nacos, ceiling, nacos, nacos-no-delay, r-nacos or"
+                    "Leave out these columns (peers only): roster-nacos, ceiling, ceiling-nacos, nacos, nacos-no-delay, r-nacos or"
                             + " etcd. Default: none.")
     private List<String> without = List.of();
 
@@ -91,12 +92,7 @@ final class PeerRun {
     }
 
     /** The no-op server, for the rows of many streams. */
-    private record Ceiling(WireProtocol wire, Servers servers) implements Peer {
-        @Override
-        public String name() {
-            return MeasuredServer.CEILING;
-        }
-
+    private record Ceiling(String name, WireProtocol wire, Servers servers) implements Peer {
         @Override
         public String missing() {
             return "";
@@ -187,8 +183,9 @@ final class PeerRun {
         if (otherJar != null) {
             all.add(new Roster(Servers.OTHER_JAR, own, nodes -> servers.launch(otherJar, own, nodes)));
         }
-        all.add(new Ceiling(own, servers));
+        all.add(new Ceiling(MeasuredServer.CEILING, own, servers));
         all.add(new Roster("roster-nacos", nacos, nodes -> servers.launch(nacos, nodes)));
+        all.add(new Ceiling(MeasuredServer.CEILING + "-nacos", nacos, servers));
         all.addAll(Peer.others(programs));
         List<String> names = Stream.concat(all.stream().map(Peer::name), FORMER_PEERS.stream())
                 .toList();
@@ -197,20 +194,16 @@ final class PeerRun {
         List<Peer> installed = new ArrayList<>();
         for (Peer peer : all) {
             if (without.contains(peer.name())
-                    || (without.contains(NACOS) && peer.name().startsWith(NACOS))) {
+                    || VARIANTS.getOrDefault(peer.name(), List.of()).stream().anyMatch(without::contains)) {
                 continue;
             }
-            if (isTarget(peer, servers) || peer.missing().isEmpty()) {
+            if (peer.missing().isEmpty()) {
                 installed.add(peer);
             } else {
                 System.err.println(peer.name() + " is not compared: " + peer.missing());
             }
         }
         return installed;
-    }
-
-    private static boolean isTarget(Peer peer, Servers servers) {
-        return !servers.areLaunched() && peer.name().equals(NACOS);
     }
 
     private static Workload workload(PeerWork step) {
@@ -246,24 +239,16 @@ final class PeerRun {
                             && peer.substitute(step.workload()).isEmpty())) {
                 continue;
             }
-            if (!isTarget(peer, servers)) {
-                Launcher another = () -> peer.launch(1).get(0);
-                List<ServerProcess> members = new ArrayList<>();
-                try {
-                    members.addAll(peer.launch(nodes));
-                    members.forEach(ServerProcess::awaitListening);
-                    started.add(servers.started(
-                            peer.name(),
-                            peer.wire(),
-                            loops,
-                            another,
-                            nodes == 1 ? members : peer.followerFirst(members)));
-                } catch (BenchException failure) {
-                    members.forEach(ServerProcess::close);
-                    report(steps.get(0).name(), new BenchException(peer.name() + ": " + failure.getMessage(), failure));
-                }
-            } else if (nodes == 1 && !workload(steps.get(0)).needsLauncher()) {
-                started.add(servers.target(NACOS, peer.wire(), loops));
+            Launcher another = () -> peer.launch(1).get(0);
+            List<ServerProcess> members = new ArrayList<>();
+            try {
+                members.addAll(peer.launch(nodes));
+                members.forEach(ServerProcess::awaitListening);
+                started.add(servers.started(
+                        peer.name(), peer.wire(), loops, another, nodes == 1 ? members : peer.followerFirst(members)));
+            } catch (BenchException failure) {
+                members.forEach(ServerProcess::close);
+                report(steps.get(0).name(), new BenchException(peer.name() + ": " + failure.getMessage(), failure));
             }
         }
         if (started.size() > 1 && started.get(1).name().equals(Servers.OTHER_JAR)) {

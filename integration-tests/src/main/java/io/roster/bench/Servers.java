@@ -14,7 +14,6 @@ import io.roster.bench.wire.WireProtocol;
 import io.roster.bench.workload.Launcher;
 import io.roster.bench.workload.MeasuredServer;
 import io.roster.server.security.tls.TlsFiles;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,21 +80,6 @@ final class Servers {
     private @Nullable Path profile;
 
     @Option(
-            names = "--target",
-            paramLabel = "HOST:PORT",
-            description =
-                    "Measure a server that is already running, Roster or Nacos. The main port for --wire=http, else"
-                            + " the gRPC port.")
-    private @Nullable String target;
-
-    @Option(
-            names = "--target-pid",
-            paramLabel = "PID",
-            description =
-                    "Process id of the target, if it runs on this machine: adds its CPU and memory to the results.")
-    private long targetPid;
-
-    @Option(
             names = "--nodes",
             paramLabel = "COUNT",
             description =
@@ -121,35 +105,21 @@ final class Servers {
         jvmArguments.addAll(0, options);
     }
 
-    /** Whether the harness starts the measured server itself. */
-    boolean areLaunched() {
-        return target == null;
-    }
-
     /** Whether a cluster is started. */
     boolean areCluster() {
-        return areLaunched() && nodes > 1;
+        return nodes > 1;
     }
 
     /** Whether a workload can start further servers with the same options. */
     boolean canBeRepeated() {
-        return areLaunched() && nodes == 1;
+        return nodes == 1;
     }
 
-    /** The server to measure: the target, or a server that is started now. */
+    /** Starts the server to measure, or its cluster. */
     MeasuredServer server(WireProtocol wire, ClientLoops loops) {
-        if (target != null) {
-            return target("target", wire, loops);
-        }
         return nodes == 1
                 ? started("roster", wire, loops, launcher(wire))
                 : cluster("roster", jar(), profilerArguments(), wire, loops);
-    }
-
-    /** The server of {@code --target}, which is already running. */
-    MeasuredServer target(String name, WireProtocol wire, ClientLoops loops) {
-        InetSocketAddress address = address(String.valueOf(target));
-        return new MeasuredServer(name, wire, address, address, loops, targetPid, null, List.of());
     }
 
     /** Starts servers of this build. */
@@ -324,15 +294,5 @@ final class Servers {
                 .findFirst()
                 .orElseThrow(() -> new BenchException(
                         "--server-jar: none of " + places + " exists (expected: the file of a server jar)"));
-    }
-
-    @SuppressWarnings("AddressSelection") // Any address of the target will do.
-    private static InetSocketAddress address(String text) {
-        int colon = text.lastIndexOf(':');
-        try {
-            return new InetSocketAddress(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
-        } catch (IndexOutOfBoundsException | NumberFormatException unusable) {
-            throw new BenchException("--target: " + text + " (expected: host:port)", unusable);
-        }
     }
 }

@@ -21,6 +21,7 @@ import io.roster.bench.workload.Workloads;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /** {@code roster-bench streams}: the work of the rows for many streams, on Roster alone and explained. Used by one thread. */
 final class StreamsRun {
@@ -95,13 +96,14 @@ final class StreamsRun {
     }
 
     private void print(Result result) {
+        Map<Figure, Spread> spreads = result.server().forTables().spreads();
         System.out.printf(
                 Locale.ROOT,
-                "%n%,d streams on %,d connections, with %,d changes a second. Median and range of the rounds:%n%n",
+                "%n%,d streams on %,d connections, with %,.0f of %,d changes a second. Median and range of the rounds:%n%n",
                 streams,
                 connections,
+                Objects.requireNonNull(spreads.get(Figure.RATE)).median(),
                 plan.rate(0));
-        Map<Figure, Spread> spreads = result.server().forTables().spreads();
         for (PeerFigure row : work.figures()) {
             Spread spread = spreads.get(row.figure());
             // Only Linux reports the RSS.

@@ -2,9 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.result;
 
+import io.roster.server.admin.api.ServerVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.List;
 
 /** Writes results with plots as a single HTML file. */
@@ -24,10 +27,13 @@ public final class HtmlReport {
                 img { max-width: 100% } .plan { color: #666 }
                 </style></head><body>
                 <h1>Roster benchmark results</h1>
-                <p>Each figure is the median of all rounds, followed by the smallest and the largest value. Ratios are
-                computed for each pair of rounds. The other server ran in alternating rounds on the same machine: the one
-                given by --vs or, for growth, the same server with half the load.</p>
                 """);
+        page.append("<p>Roster ")
+                .append(escaped(ServerVersion.text()))
+                .append(", ")
+                .append(LocalDate.now(ZoneId.systemDefault()))
+                .append(
+                        ". Each figure is the median of all rounds, followed by the smallest and the largest value.</p>\n");
         results.forEach(result -> append(page, result.forTables()));
         page.append("</body></html>\n");
         Files.writeString(file, page);
@@ -41,6 +47,10 @@ public final class HtmlReport {
         page.append("<p class=\"plan\">")
                 .append(escaped(result.parameters() + " took " + Table.number(result.seconds()) + " s"))
                 .append("</p>\n");
+        if (baseline != null) {
+            page.append("<p>The other server ran on the same machine: the one given by --vs or, for growth, the same"
+                    + " server with half the load. Ratios are computed for each pair of rounds.</p>\n");
+        }
         page.append("<table><tr><th></th><th>")
                 .append(escaped(result.server().name()))
                 .append("</th>");

@@ -3,7 +3,10 @@
 package io.roster.bench.workload;
 
 import io.roster.bench.convergence.CheckedSubscribers;
+import io.roster.bench.convergence.ChurnRequests;
+import io.roster.bench.convergence.ChurnRequests.Place;
 import io.roster.bench.convergence.ExpectedLists;
+import io.roster.bench.convergence.PropagationTimer;
 import io.roster.bench.convergence.Violations;
 import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.BenchException;
@@ -13,12 +16,13 @@ import io.roster.bench.load.RequestStats;
 import io.roster.bench.result.Figure;
 import io.roster.bench.result.Measurement;
 import io.roster.bench.result.Round;
+import io.roster.bench.stall.SlowPushes;
 import io.roster.bench.wire.ListUpdate;
-import io.roster.bench.workload.ChurnRequests.Place;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the rounds of {@link ChurnWorkload} on one server. */
 final class ChurnTrial implements Trial {
@@ -33,6 +37,7 @@ final class ChurnTrial implements Trial {
     private final ExpectedLists expected;
     private final CheckedSubscribers subscribers;
     private final PropagationTimer propagation;
+    private final @Nullable SlowPushes slowPushes;
     private final double rate;
     private final double seconds;
     private final SplittableRandom random;
@@ -47,6 +52,7 @@ final class ChurnTrial implements Trial {
             ExpectedLists expected,
             CheckedSubscribers subscribers,
             PropagationTimer propagation,
+            @Nullable SlowPushes slowPushes,
             double rate,
             double seconds,
             long seed) {
@@ -58,6 +64,7 @@ final class ChurnTrial implements Trial {
         this.expected = expected;
         this.subscribers = subscribers;
         this.propagation = propagation;
+        this.slowPushes = slowPushes;
         this.rate = rate;
         this.seconds = seconds;
         this.random = new SplittableRandom(seed);
@@ -69,7 +76,9 @@ final class ChurnTrial implements Trial {
         RequestStats answers = new RequestStats(group.wire());
         RequestStats seen = new RequestStats(group.wire());
         propagation.recordInto(seen);
-        propagation.onRound();
+        if (slowPushes != null) {
+            slowPushes.onRound();
+        }
         Measurement measurement = server.measurement(group);
         long untilNs = System.nanoTime() + (long) (seconds * 1e9);
         List<RequestSequence> sequences = new ArrayList<>();
@@ -119,6 +128,8 @@ final class ChurnTrial implements Trial {
     public void close() {
         subscribing.close();
         group.close();
-        propagation.close();
+        if (slowPushes != null) {
+            slowPushes.close();
+        }
     }
 }

@@ -3,7 +3,9 @@
 package io.roster.bench.workload;
 
 import io.roster.bench.convergence.CheckedSubscribers;
+import io.roster.bench.convergence.ChurnRequests.Place;
 import io.roster.bench.convergence.ExpectedLists;
+import io.roster.bench.convergence.PropagationTimer;
 import io.roster.bench.convergence.Violations;
 import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.BenchException;
@@ -14,7 +16,7 @@ import io.roster.bench.stall.SlowPushes;
 import io.roster.bench.wire.Address;
 import io.roster.bench.wire.Lifetime;
 import io.roster.bench.wire.Listed;
-import io.roster.bench.workload.ChurnRequests.Place;
+import io.roster.bench.wire.WireProtocol;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ChurnWorkload implements Workload {
 
     private static final int STREAMS = 100;
+    private static final int INSTANCES = 10;
     private static final int DEPTH = 16;
     private static final double SECONDS = 5;
     private static final double WARMUP_S = 15;
@@ -42,13 +45,13 @@ final class ChurnWorkload implements Workload {
         return true;
     }
 
-    /** Long enough that the server pushes diffs while they are recorded, and not full lists. */
+    /** With diffs, long enough that the server pushes them while they are recorded, and not full lists. */
     @Override
-    public int listLength(Plan plan) {
-        return 100;
+    public int recordedListLength(Plan plan, WireProtocol wire) {
+        return wire.hasDiffs() ? 100 : plan.instances(INSTANCES);
     }
 
-    /** Only {@code peers} adds the ceiling server, because its pushes can be timed only over the native protocol. */
+    /** Only {@code peers} adds the ceiling server, because full lists can be timed only with one subscription a stream. */
     @Override
     public boolean hasCeiling() {
         return false;
@@ -76,7 +79,7 @@ final class ChurnWorkload implements Workload {
     static Trial prepare(MeasuredServer server, Plan plan, double defaultSeconds) {
         ClientGroup group = server.newClientGroup();
         int services = plan.services(200);
-        int instances = plan.instances(10);
+        int instances = plan.instances(INSTANCES);
         int subscribersEach = plan.subscribers(10);
         List<BenchClient> publishers = group.connect(plan.clients(100), Lifetime.CONNECTION);
         ExpectedLists expected = new ExpectedLists();
@@ -93,7 +96,9 @@ final class ChurnWorkload implements Workload {
                     .subscribe(names, streams, subscribersEach);
         }
         Violations violations = new Violations();
-        PropagationTimer propagation = new PropagationTimer(group.wire(), violations, slowPushes(server, plan));
+        SlowPushes slowPushes = slowPushes(server, plan);
+        PropagationTimer propagation = new PropagationTimer(
+                group.wire(), violations, slowPushes == null ? PropagationTimer.Observer.NONE : slowPushes::onPush);
         CheckedSubscribers subscribers = CheckedSubscribers.connect(
                 subscribing, names, streams, subscribersEach, violations, propagation::listenerFor);
         QuietPeriod.awaitFirstPushes(group.wire());
@@ -106,6 +111,7 @@ final class ChurnWorkload implements Workload {
                 expected,
                 subscribers,
                 propagation,
+                slowPushes,
                 rate,
                 seconds,
                 plan.seed());

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.workload;
 
-import io.roster.bench.load.BenchException;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.load.RequestStats;
 import io.roster.bench.process.ServerProcess;
@@ -13,6 +12,7 @@ import io.roster.bench.wire.Lifetime;
 import io.roster.bench.wire.WireProtocol;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Registers many instances with the first server of a cluster, and measures how long an empty server needs from its start until
@@ -54,10 +54,7 @@ final class JoinWorkload implements Workload {
 
     @Override
     public Trial prepare(MeasuredServer server, Plan plan) {
-        Launcher launcher = server.launcher();
-        if (launcher == null) {
-            throw new BenchException("workload: join with --target (expected: --nodes)");
-        }
+        Launcher launcher = Objects.requireNonNull(server.launcher());
         int services = plan.services(10_000);
         ClientGroup group = server.newClientGroup();
         new Preload(group, services, Math.max(1, plan.instances(1_000_000) / services))

@@ -3,7 +3,6 @@
 package io.roster.bench.workload;
 
 import io.roster.bench.ceiling.ResponseUploader;
-import io.roster.bench.load.BenchException;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.process.ServerProcess;
 import io.roster.bench.result.Measurement;
@@ -11,6 +10,7 @@ import io.roster.bench.wire.ClientLoops;
 import io.roster.bench.wire.WireProtocol;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +39,7 @@ public record MeasuredServer(
 
     /** Whether this is the ceiling server, which needs recorded responses. */
     public boolean isCeiling() {
-        return name.equals(CEILING);
+        return name.startsWith(CEILING);
     }
 
     /** Gives this ceiling server the responses of a temporary real one, so that no measured server keeps their instances. */
@@ -63,10 +63,7 @@ public record MeasuredServer(
 
     /** Starts another server with the same options, and waits until it listens. The caller must stop it. */
     ServerProcess launch() {
-        if (launcher == null) {
-            throw new BenchException("--target (expected: none, because this workload starts servers)");
-        }
-        ServerProcess process = launcher.launch();
+        ServerProcess process = Objects.requireNonNull(launcher).launch();
         process.awaitListening();
         return process;
     }

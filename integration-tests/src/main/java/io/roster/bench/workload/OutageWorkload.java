@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.workload;
 
-import io.roster.bench.load.BenchException;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.load.RequestStats;
 import io.roster.bench.process.ServerProcess;
@@ -63,9 +62,6 @@ record OutageWorkload(boolean isWarm) implements Workload {
 
     @Override
     public Trial prepare(MeasuredServer server, Plan plan) {
-        if (server.members().isEmpty()) {
-            throw new BenchException("--target (expected: none, because this workload restarts servers)");
-        }
         // Each client has one instance, and all services have the same number.
         int services = plan.services(Math.max(1, plan.clients(500 * listLength(plan)) / listLength(plan)));
         var applications = new NacosApplications(server, services, listLength(plan), "x".repeat(CONTENT_LENGTH));

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.workload;
 
+import io.roster.bench.convergence.ChurnRequests.Place;
 import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.ClientGroup;
 import io.roster.bench.load.RequestSequence;
@@ -11,7 +12,6 @@ import io.roster.bench.result.Measurement;
 import io.roster.bench.result.Round;
 import io.roster.bench.wire.Lifetime;
 import io.roster.bench.wire.ListUpdate;
-import io.roster.bench.workload.ChurnRequests.Place;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The rounds of {@link ChurnWorkload} on the ceiling server, over the native protocol. A recorded push does not say when its change was due,
+ * The rounds of {@link ChurnWorkload} on the ceiling server. A recorded push does not say when its change was due,
  * so each subscriber has a queue of these times. All changes are registrations, and there are no lists to check.
  */
 final class ReplayedChurnTrial implements Trial {
@@ -115,11 +115,19 @@ final class ReplayedChurnTrial implements Trial {
 
     private void onPush(BenchClient client, byte[] message, Queue<Long> due) {
         ListUpdate update = group.wire().decodeList(message);
-        int changes = update == null || update.isFull() ? 0 : update.upserted().size();
+        int changes = update == null ? 0 : changesIn(update, due);
         for (int i = 0; i < changes; i++) {
             seen.forLoopOf(client.transport()).recordEvent(System.nanoTime() - due.remove());
             countDown();
         }
+    }
+
+    /** A protocol without diffs pushes full lists. Such a list stands for all changes so far, which favours the ceiling. */
+    private int changesIn(ListUpdate update, Queue<Long> due) {
+        if (!group.wire().hasDiffs()) {
+            return due.size();
+        }
+        return update.isFull() ? 0 : update.upserted().size();
     }
 
     private void countDown() {

@@ -40,7 +40,7 @@ final class ResponseRecorder {
 
     private List<RecordedResponse> record(Workload workload, Plan plan) {
         WireProtocol wire = group.wire();
-        int listLength = workload.listLength(plan);
+        int listLength = workload.recordedListLength(plan, wire);
         String service = Names.service(0);
         String other = Names.service(1);
         Address address = Address.of(listLength);

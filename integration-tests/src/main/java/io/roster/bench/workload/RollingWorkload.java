@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.workload;
 
+import io.roster.bench.convergence.ChurnRequests;
 import io.roster.bench.convergence.ListChangeListener;
 import io.roster.bench.convergence.SubscriberList;
 import io.roster.bench.convergence.Violations;

@@ -47,6 +47,8 @@ final class SeriesRun implements AutoCloseable {
      * otherwise leave the first server less warm than the others.
      */
     static void warmUp(List<SeriesRun> runs, int count, boolean untilSteady) {
+        // Otherwise the first collection would copy all clients at once, and stall them in the middle of some round.
+        System.gc();
         for (int i = 0; i < count; i++) {
             runs.forEach(SeriesRun::warmUpOnce);
         }

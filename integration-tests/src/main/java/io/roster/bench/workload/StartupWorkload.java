@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -47,11 +48,7 @@ final class StartupWorkload implements Workload {
 
     @Override
     public Trial prepare(MeasuredServer server, Plan plan) {
-        Launcher launcher = server.launcher();
-        if (launcher == null) {
-            throw new BenchException("workload: startup with --target (expected: no --target)");
-        }
-        return new StartupTrial(server, launcher);
+        return new StartupTrial(server, Objects.requireNonNull(server.launcher()));
     }
 
     private record StartupTrial(MeasuredServer server, Launcher launcher) implements Trial {

@@ -18,6 +18,11 @@ public interface Workload {
         return 1;
     }
 
+    /** The number of instances in the list whose responses the ceiling server gets. */
+    default int recordedListLength(Plan plan, WireProtocol wire) {
+        return listLength(plan);
+    }
+
     /** Whether the workload supports a protocol. */
     default boolean runsOver(WireProtocol wire) {
         return wire.hasPushes() || !hasPushes();

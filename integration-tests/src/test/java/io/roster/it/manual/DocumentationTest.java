@@ -236,6 +236,7 @@ class DocumentationTest {
                 "proto",
                 "proto/server",
                 "server/registry",
+                "server/load-generator",
                 "server",
                 "client-sdk",
                 "client-sdk/junit",

@@ -31,7 +31,7 @@ class BuildWithoutGitIT {
     void onlyChangedSourcesCountAsAnUpgrade(String changed, @TempDir Path data) throws Exception {
         Packages.run(
                         Document.ROOT,
-                        "tar -c $(git ls-files mvnw .mvn '*pom.xml') server/src/main server/registry/src/main"
+                        "tar -c $(git ls-files mvnw .mvn '*pom.xml') server/src/main server/*/src/main"
                                 + " | tar -x -C " + sources)
                 .succeeded();
         Path copy = data.resolve("registry.before-upgrade");

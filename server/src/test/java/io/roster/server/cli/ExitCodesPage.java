@@ -43,6 +43,7 @@ final class ExitCodesPage {
         | %s | The command failed: a value or the request was rejected, the server is unreachable, or the item does not exist. The `roster` script also exits with 1 if Java is missing or too old. |
         | %s | The command was used wrongly, for example with an unknown option. Or a local command such as `backup` cannot use its files. |
         | %s | The command worked and found something that needs attention. |
+        | %s | A measurement was inconclusive. |
 
         These [commands](commands.md) report their result in the exit code:
 
@@ -70,6 +71,7 @@ final class ExitCodesPage {
                         constant("cli.command.common.ServerCommand", "EXIT_REFUSED"),
                         constant("cli.Main", "EXIT_INVALID"),
                         constant("cli.command.common.CommandException", "EXIT_FOUND"),
+                        constant("cli.command.common.CommandException", "EXIT_INCONCLUSIVE"),
                         results(),
                         constant("cli.Main", "EXIT_FAILED"),
                         constant("cli.Main", "EXIT_INVALID"),

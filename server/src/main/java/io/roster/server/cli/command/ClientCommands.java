@@ -20,6 +20,7 @@ import io.roster.server.cli.command.config.ResealCommand;
 import io.roster.server.cli.command.config.RolloutCommands;
 import io.roster.server.cli.command.config.SealCommand;
 import io.roster.server.cli.command.config.SecretStatusCommand;
+import io.roster.server.cli.command.load.LoadTestCommand;
 import io.roster.server.cli.command.migration.HeldChangesCommand;
 import io.roster.server.cli.command.migration.MigrationCommands;
 import io.roster.server.cli.command.migration.WriteLogCommands;
@@ -124,6 +125,7 @@ public final class ClientCommands {
         ALL.put("members", MembersCommand.class);
         ALL.put("members add", MemberChangeCommand.Add.class);
         ALL.put("members remove", MemberChangeCommand.Remove.class);
+        ALL.put("load-test", LoadTestCommand.class);
         ALL.put("clients", ClientsCommand.class);
         ALL.put("audit", AuditCommand.class);
         ALL.put("namespace list", NamespaceCommands.ListAll.class);

@@ -321,10 +321,10 @@ class OptionsTest {
             """.formatted(service, ip, service.equals("orders") ? "x" : "z", leaseMs, leaseMs));
     }
 
-    /** The names of the commands without their aliases. */
+    /** The names of the commands without their aliases. A replay cannot follow a load, so LoadTestCommandTest has that. */
     private static List<String> names() {
         return ClientCommands.names().stream()
-                .filter(name -> !name.matches("services|move .*"))
+                .filter(name -> !name.matches("services|move .*|load-test"))
                 .toList();
     }
 

@@ -10,6 +10,9 @@ public final class CommandException extends RuntimeException {
     /** The exit code of a command that has worked, and has found something to look at. */
     private static final int EXIT_FOUND = 3;
 
+    /** The exit code of a load test whose generator was the limit. */
+    private static final int EXIT_INCONCLUSIVE = 4;
+
     private final int exitCode;
     private final boolean isNotFound;
 
@@ -26,6 +29,11 @@ public final class CommandException extends RuntimeException {
     /** The command has worked, and has found something to look at. */
     public static CommandException found(String message) {
         return new CommandException(message, EXIT_FOUND, false);
+    }
+
+    /** The command has worked, but its measurement allows no conclusion. */
+    public static CommandException inconclusive(String message) {
+        return new CommandException(message, EXIT_INCONCLUSIVE, false);
     }
 
     /** The service, configuration or instance of the command is missing. The message is shown if {@link NotFound} has none. */

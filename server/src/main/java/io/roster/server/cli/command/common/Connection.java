@@ -124,7 +124,15 @@ public final class Connection implements AutoCloseable {
         return address;
     }
 
-    String token() {
+    /** Connects to another member of the same cluster, with the same credentials. */
+    public Connection to(ServerAddress member) throws IOException {
+        Connection other = new Connection(member);
+        other.token = token;
+        return other;
+    }
+
+    /** Empty if there is none. */
+    public String token() {
         return token.get();
     }
 
@@ -193,6 +201,10 @@ public final class Connection implements AutoCloseable {
     /** The registry without a time limit, for streams. */
     public RegistryGrpc.RegistryBlockingStub streams() {
         return RegistryGrpc.newBlockingStub(ClientInterceptors.intercept(authenticated(grpc()), guard));
+    }
+
+    public boolean isOnMainPort() {
+        return http != null;
     }
 
     /** See {@link HttpChannel#get}; null if the address is a gRPC port. */

@@ -3,6 +3,7 @@
 package io.roster.server.cli.command.common;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -71,6 +72,15 @@ public final class ConnectionOptions {
 
     private Stream<String> addresses() {
         return Stream.of((server.isBlank() ? LOCAL : server).split(",", -1));
+    }
+
+    /** All servers that the user has named, once {@link #open} has accepted them. */
+    public List<ServerAddress> servers(Connection opened) {
+        SavedLogin saved = SavedLogin.read();
+        // The two default addresses are ports of one server.
+        return server.isBlank()
+                ? List.of(opened.address())
+                : addresses().map(each -> address(each, saved)).toList();
     }
 
     public boolean logsIn() {

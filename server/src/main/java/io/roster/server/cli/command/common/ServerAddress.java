@@ -5,6 +5,7 @@ package io.roster.server.cli.command.common;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.roster.server.cli.logging.Logging;
 import io.roster.server.files.PrivateFiles;
 import io.roster.server.security.files.UnusableFileException;
@@ -15,6 +16,9 @@ import io.roster.server.text.Endpoint;
 import io.roster.server.text.Host;
 import io.roster.server.text.Text;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.List;
@@ -70,6 +74,11 @@ public record ServerAddress(
                 new ClientKeys(null));
     }
 
+    /** Another server, without a proxy, but with the same certificates. */
+    public ServerAddress at(String host, int port) {
+        return new ServerAddress(Text.address(host, port), "", trust, keys);
+    }
+
     /** The same address for mutual TLS. */
     ServerAddress presenting(ClientCertificate certificate) {
         return new ServerAddress(hostPort, path, trust, new ClientKeys(certificate));
@@ -111,6 +120,16 @@ public record ServerAddress(
                 : List.of(this);
     }
 
+    /** The host and the port, after a name lookup. */
+    public InetSocketAddress resolved() {
+        Endpoint server = Objects.requireNonNull(Endpoint.parse(hostPort));
+        try {
+            return new InetSocketAddress(InetAddress.getByName(server.host()), server.port());
+        } catch (UnknownHostException unknown) {
+            throw new CommandException("--server: " + hostPort + " has an unknown host");
+        }
+    }
+
     HttpChannel overHttp() {
         // At FINE, the JDK logs each request with its token. Without this file it logs nothing, and the start is
         // faster.
@@ -137,14 +156,19 @@ public record ServerAddress(
                 .keepAliveTime(20, TimeUnit.SECONDS)
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
                 .maxInboundMessageSize(Connection.MAX_RESPONSE_BYTES);
+        SslContext tls = grpcTls();
+        return (tls == null ? channel.usePlaintext() : channel.sslContext(tls)).build();
+    }
+
+    /** The TLS settings for gRPC, or null for plain text. */
+    public @Nullable SslContext grpcTls() {
         try {
-            return (trust == null
-                            ? channel.usePlaintext()
-                            : channel.sslContext(GrpcSslContexts.forClient()
-                                    .trustManager(trust)
-                                    .keyManager(keys)
-                                    .build()))
-                    .build();
+            return trust == null
+                    ? null
+                    : GrpcSslContexts.forClient()
+                            .trustManager(trust)
+                            .keyManager(keys)
+                            .build();
         } catch (IOException | IllegalArgumentException unusable) {
             throw new CommandException("--server: " + hostPort + " cannot be used (" + unusable.getMessage() + ')');
         }

@@ -1,8 +1,7 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.bench.workload;
+package io.roster.bench.convergence;
 
-import io.roster.bench.convergence.ExpectedLists;
 import io.roster.bench.load.RequestSequence;
 import io.roster.bench.wire.Address;
 import io.roster.bench.wire.Listed;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The version of each registration is the time at which it was due, so that subscribers can compute its age. Confined
  * to the client's loop.
  */
-final class ChurnRequests implements RequestSequence {
+public final class ChurnRequests implements RequestSequence {
 
     /** One of this many changes deregisters an instance. */
     private static final int REMOVAL_EVERY = 8;
@@ -29,9 +28,9 @@ final class ChurnRequests implements RequestSequence {
     private final long untilNs;
 
     /** An instance that this publisher owns. */
-    record Place(String service, Address address) {}
+    public record Place(String service, Address address) {}
 
-    ChurnRequests(
+    public ChurnRequests(
             WireProtocol wire,
             ExpectedLists expected,
             List<Place> places,
@@ -65,7 +64,7 @@ final class ChurnRequests implements RequestSequence {
     }
 
     /** The time at which a version was due, or {@code Long.MIN_VALUE} if it does not come from this workload. */
-    static long dueNs(String version) {
+    public static long dueNs(String version) {
         return version.startsWith("t") ? Long.parseLong(version, 1, version.length(), 10) : Long.MIN_VALUE;
     }
 }

@@ -14,6 +14,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,8 @@ public final class GrpcConnection {
 
     GrpcConnection(ConnectionFactory factory, EventLoop loop, Security security) {
         this.loop = loop;
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(factory.server())
+        InetSocketAddress server = factory.nextServer();
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(server)
                 .eventLoopGroup(loop)
                 .channelFactory(() -> {
                     Channel opened = ClientLoops.newSocket();
@@ -47,7 +49,7 @@ public final class GrpcConnection {
                     @Override
                     public @Nullable SocketAddress createSocketAddress(
                             SocketAddress remote, @EquivalentAddressGroup.Attr Attributes attributes) {
-                        return factory.nextSource();
+                        return factory.nextSource(server);
                     }
                 })
                 .withOption(ChannelOption.TCP_NODELAY, true)

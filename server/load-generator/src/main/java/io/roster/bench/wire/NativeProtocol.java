@@ -15,6 +15,7 @@ import io.roster.proto.v1.InstanceKey;
 import io.roster.proto.v1.PublishConfigRequest;
 import io.roster.proto.v1.Query;
 import io.roster.proto.v1.Register;
+import io.roster.proto.v1.Reply;
 import io.roster.proto.v1.ServerMessage;
 import io.roster.proto.v1.ServiceRef;
 import io.roster.proto.v1.Subscribe;
@@ -27,6 +28,7 @@ public final class NativeProtocol implements WireProtocol {
 
     private final Security security;
     private final long gracePeriodMs;
+    private final String namespace;
 
     /** Clients without a grace period: the server removes their registrations as soon as a connection ends. */
     public NativeProtocol(Security security) {
@@ -34,6 +36,12 @@ public final class NativeProtocol implements WireProtocol {
     }
 
     public NativeProtocol(Security security, long gracePeriodMs) {
+        this(security, gracePeriodMs, "");
+    }
+
+    /** @param namespace that of the services; empty for the default one */
+    public NativeProtocol(Security security, long gracePeriodMs, String namespace) {
+        this.namespace = namespace;
         this.security = security;
         this.gracePeriodMs = gracePeriodMs;
     }
@@ -86,6 +94,7 @@ public final class NativeProtocol implements WireProtocol {
                 .setHello(Hello.newBuilder()
                         .setProtocolVersion(1)
                         .setClientKind(kind)
+                        .setNamespace(namespace)
                         .setGracePeriodMs(lifetime == Lifetime.CONNECTION ? gracePeriodMs : 0)
                         .setApp("roster-bench")
                         .setAcceptsParts(true))
@@ -227,7 +236,8 @@ public final class NativeProtocol implements WireProtocol {
 
     @Override
     public String describe(byte[] reply) {
-        return parse(reply).toString();
+        Reply parsed = parse(reply).getReply();
+        return parsed.getCode().name().substring("CODE_".length()) + ": " + parsed.getMessage();
     }
 
     @Override

@@ -53,9 +53,24 @@ public final class ClientGroup implements AutoCloseable {
      */
     public ClientGroup(
             WireProtocol wire, InetSocketAddress server, ClientLoops loops, int streamsPerConnection, Traffic traffic) {
+        this(wire, List.of(server), loops, streamsPerConnection, traffic);
+    }
+
+    /** A group whose clients are spread evenly over the members of a cluster. */
+    public ClientGroup(
+            WireProtocol wire,
+            List<InetSocketAddress> servers,
+            ClientLoops loops,
+            int streamsPerConnection,
+            Traffic traffic) {
         this.wire = wire;
         this.traffic = traffic;
-        this.factory = new ConnectionFactory(server, loops, traffic, streamsPerConnection);
+        this.factory = new ConnectionFactory(servers, loops, traffic, streamsPerConnection);
+    }
+
+    /** Why the first client has failed, or null. */
+    public @Nullable String failure() {
+        return failure.get();
     }
 
     public WireProtocol wire() {
@@ -143,6 +158,12 @@ public final class ClientGroup implements AutoCloseable {
      */
     public void runOpenLoop(
             List<BenchClient> clients, List<RequestSequence> sequences, double rate, RequestStats stats) {
+        await(startOpenLoop(clients, sequences, rate, stats), "replies");
+    }
+
+    /** The same without waiting. The latch is released when all requests are answered. */
+    public CountDownLatch startOpenLoop(
+            List<BenchClient> clients, List<RequestSequence> sequences, double rate, RequestStats stats) {
         Map<Object, List<Integer>> byLoop = new LinkedHashMap<>();
         for (int i = 0; i < clients.size(); i++) {
             byLoop.computeIfAbsent(clients.get(i).transport().loop(), loop -> new ArrayList<>())
@@ -157,7 +178,7 @@ public final class ClientGroup implements AutoCloseable {
                     stats,
                     finished);
         }
-        await(finished, "replies");
+        return finished;
     }
 
     /**

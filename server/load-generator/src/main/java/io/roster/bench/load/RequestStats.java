@@ -5,12 +5,14 @@ package io.roster.bench.load;
 import io.roster.bench.wire.ClientTransport;
 import io.roster.bench.wire.WireProtocol;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The counters and latencies of one round. Each event loop has counters of its own, so that loops do not share cache
- * lines. Read the totals after the round.
+ * lines. The totals are exact only after the round.
  */
 public final class RequestStats {
 
@@ -50,6 +52,16 @@ public final class RequestStats {
                 .sum();
     }
 
+    /** The error of one refused request, or null if there is none. Also during the round. */
+    public @Nullable String refusal() {
+        return byLoop.values().stream()
+                .map(loopStats -> loopStats.firstRefusal)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(wire::describe)
+                .orElse(null);
+    }
+
     /** The counters of one event loop. Confined to the loop during the round. */
     public static final class LoopStats {
 
@@ -57,6 +69,7 @@ public final class RequestStats {
         private final Histogram latency = new Histogram(LONGEST_NS, DIGITS);
         private long succeeded;
         private long refused;
+        private volatile byte @Nullable [] firstRefusal;
 
         private LoopStats(WireProtocol wire) {
             this.wire = wire;
@@ -67,8 +80,8 @@ public final class RequestStats {
             recordLatency(latencyNs);
             if (wire.isSuccess(reply)) {
                 succeeded++;
-            } else {
-                refused++;
+            } else if (refused++ == 0) {
+                firstRefusal = reply;
             }
         }
 

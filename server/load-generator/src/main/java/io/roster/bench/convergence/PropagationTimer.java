@@ -1,53 +1,44 @@
 // SPDX-FileCopyrightText: The Roster authors
 // SPDX-License-Identifier: Apache-2.0
-package io.roster.bench.workload;
+package io.roster.bench.convergence;
 
-import io.roster.bench.convergence.ListChangeListener;
-import io.roster.bench.convergence.Violations;
 import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.RequestStats;
-import io.roster.bench.stall.SlowPushes;
 import io.roster.bench.wire.Listed;
 import io.roster.bench.wire.WireProtocol;
-import org.jspecify.annotations.Nullable;
 
-/** Measures the time from when a change was due until a subscriber sees it. */
-final class PropagationTimer {
+/** Measures the time from when a change of {@link ChurnRequests} was due until a subscriber sees it. Thread: any. */
+public final class PropagationTimer {
 
     private final Violations violations;
-    private final @Nullable SlowPushes slowPushes;
+    private final Observer observer;
     private volatile RequestStats stats;
 
-    PropagationTimer(WireProtocol wire, Violations violations, @Nullable SlowPushes slowPushes) {
-        this.slowPushes = slowPushes;
+    /** Gets each measured push, on the subscriber's loop. */
+    @FunctionalInterface
+    public interface Observer {
+        Observer NONE = (dueNs, seenNs) -> {};
+
+        void onPush(long dueNs, long seenNs);
+    }
+
+    public PropagationTimer(WireProtocol wire, Violations violations, Observer observer) {
+        this.observer = observer;
         this.violations = violations;
         this.stats = new RequestStats(wire);
     }
 
-    Violations violations() {
+    public Violations violations() {
         return violations;
     }
 
-    /** Sets the statistics for the next round. Any thread. */
-    void recordInto(RequestStats newStats) {
+    /** Sets the statistics for the next round. */
+    public void recordInto(RequestStats newStats) {
         stats = newStats;
     }
 
-    void onRound() {
-        if (slowPushes != null) {
-            slowPushes.onRound();
-        }
-    }
-
-    /** Reports the slow pushes, if they were asked for. */
-    void close() {
-        if (slowPushes != null) {
-            slowPushes.close();
-        }
-    }
-
     /** The listener for the lists of one subscriber. */
-    ListChangeListener listenerFor(BenchClient client) {
+    public ListChangeListener listenerFor(BenchClient client) {
         return new ListChangeListener() {
             @Override
             public void onUpserted(Listed instance) {
@@ -55,9 +46,7 @@ final class PropagationTimer {
                 if (dueNs != Long.MIN_VALUE) {
                     long seenNs = System.nanoTime();
                     stats.forLoopOf(client.transport()).recordEvent(seenNs - dueNs);
-                    if (slowPushes != null) {
-                        slowPushes.onPush(dueNs, seenNs);
-                    }
+                    observer.onPush(dueNs, seenNs);
                 }
             }
 

@@ -50,6 +50,15 @@ public final class Security {
                 token);
     }
 
+    /**
+     * The settings for the protocols over gRPC.
+     *
+     * @param tls null for plain text
+     */
+    public static Security forGrpc(@Nullable SslContext tls, String token) {
+        return new Security(tls, null, token);
+    }
+
     /** The access token, or empty if there is none. */
     String token() {
         return token;

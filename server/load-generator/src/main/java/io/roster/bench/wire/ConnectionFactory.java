@@ -2,13 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.bench.wire;
 
+import com.google.common.collect.Iterators;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections to one server and assigns streams to them. Thread: any. */
+/** Opens connections to one server or cluster, and assigns streams to them. Thread: any. */
 public final class ConnectionFactory {
 
     /**
@@ -19,7 +22,7 @@ public final class ConnectionFactory {
 
     private static final int SOURCES = 200;
 
-    private final InetSocketAddress server;
+    private final Iterator<InetSocketAddress> servers;
     private final ClientLoops loops;
     private final Traffic traffic;
     private final int streamsPerConnection;
@@ -28,14 +31,20 @@ public final class ConnectionFactory {
     private int streamsOnShared;
 
     public ConnectionFactory(InetSocketAddress server, ClientLoops loops, Traffic traffic, int streamsPerConnection) {
-        this.server = server;
+        this(List.of(server), loops, traffic, streamsPerConnection);
+    }
+
+    /** @param servers they get new connections in turn */
+    public ConnectionFactory(
+            List<InetSocketAddress> servers, ClientLoops loops, Traffic traffic, int streamsPerConnection) {
+        this.servers = Iterators.cycle(servers);
         this.loops = loops;
         this.traffic = traffic;
         this.streamsPerConnection = streamsPerConnection;
     }
 
-    InetSocketAddress server() {
-        return server;
+    synchronized InetSocketAddress nextServer() {
+        return servers.next();
     }
 
     Traffic traffic() {
@@ -69,7 +78,7 @@ public final class ConnectionFactory {
     }
 
     /** The local address of the next connection, or null to let the system choose. */
-    synchronized @Nullable InetSocketAddress nextSource() {
+    synchronized @Nullable InetSocketAddress nextSource(InetSocketAddress server) {
         int source = connections++ / CONNECTIONS_PER_SOURCE % SOURCES;
         if (source == 0 || !server.getAddress().isLoopbackAddress()) {
             return null;

@@ -108,7 +108,7 @@ public interface WireProtocol {
     /** Whether a reply reports success. */
     boolean isSuccess(byte[] reply);
 
-    /** The content of a reply, for error messages. */
+    /** The error in a reply, for messages. */
     String describe(byte[] reply);
 
     /** The revision in a reply, or 0 if the protocol has no revisions. */

@@ -9,8 +9,11 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.stub.ClientCalls;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The transport of a Nacos 2.x client. Its unary calls and its stream share a connection, by which the server
@@ -41,6 +44,7 @@ final class NacosTransport implements ClientTransport {
     private final TransportListener listener;
     private int helloSlot;
     private boolean isIdle;
+    private @Nullable Future<?> healthChecks;
     private volatile boolean hasEnded;
 
     NacosTransport(GrpcConnection connection, TransportListener listener) {
@@ -61,7 +65,13 @@ final class NacosTransport implements ClientTransport {
     public void send(byte[] request, int slot) {
         isIdle = false;
         if (NacosFrame.is(request, SETUP)) {
-            checkLater(ThreadLocalRandom.current().nextLong(IDLE_MS));
+            // At a fixed rate, each client keeps its phase. With a delay, all that were due during a stall would stay
+            // in lockstep.
+            healthChecks = loop().scheduleAtFixedRate(
+                            this::checkHealth,
+                            ThreadLocalRandom.current().nextLong(IDLE_MS),
+                            IDLE_MS,
+                            TimeUnit.MILLISECONDS);
             helloSlot = slot;
             byte[] check = NacosProtocol.payload("ServerCheckRequest", "{\"headers\":{},\"module\":\"internal\"}");
             connection.request(REQUEST, check, listener, response -> {
@@ -86,20 +96,14 @@ final class NacosTransport implements ClientTransport {
         });
     }
 
-    private void checkLater(long delayMs) {
-        var unused = loop().schedule(this::checkHealth, delayMs, TimeUnit.MILLISECONDS);
-    }
-
     /** The answer is ignored: the ceiling server has none. */
     private void checkHealth() {
         if (hasEnded) {
-            return;
-        }
-        if (isIdle) {
+            Objects.requireNonNull(healthChecks).cancel(false);
+        } else if (isIdle) {
             var unused = ClientCalls.futureUnaryCall(connection.call(REQUEST), HEALTH_CHECK);
         }
         isIdle = true;
-        checkLater(IDLE_MS);
     }
 
     private void replied(int slot, byte[] response) {

@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ public final class TcpConnection {
      * @param listener receives the reason if the connection cannot be opened
      */
     public void connect(TransportListener listener, ChannelHandler... handlers) {
+        InetSocketAddress server = factory.nextServer();
         new Bootstrap()
                 .group(loop)
                 .channelFactory(ClientLoops::newSocket)
@@ -47,11 +49,11 @@ public final class TcpConnection {
                     protected void initChannel(Channel opened) {
                         channel = opened;
                         opened.pipeline().addLast(factory.traffic());
-                        security.applyTo(opened.pipeline(), factory.server());
+                        security.applyTo(opened.pipeline(), server);
                         opened.pipeline().addLast(handlers);
                     }
                 })
-                .connect(factory.server(), factory.nextSource())
+                .connect(server, factory.nextSource(server))
                 .addListener(connecting -> {
                     if (connecting.isSuccess()) {
                         sendPending();

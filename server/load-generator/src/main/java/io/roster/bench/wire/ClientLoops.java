@@ -41,6 +41,10 @@ public final class ClientLoops implements AutoCloseable {
         return loops.get(Math.floorMod(next.getAndIncrement(), loops.size()));
     }
 
+    public List<EventLoop> all() {
+        return List.copyOf(loops);
+    }
+
     /** A gRPC channel whose callbacks run on one of the loops. */
     public ManagedChannel openChannel(InetSocketAddress server) {
         return NettyChannelBuilder.forAddress(server)

@@ -10,7 +10,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.proto.nacos.Metadata;
 import io.roster.proto.nacos.Payload;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,15 +24,23 @@ import org.jspecify.annotations.Nullable;
 public final class NacosProtocol implements WireProtocol {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String SERVICE =
-            "\"headers\":{},\"namespace\":\"public\",\"groupName\":\"DEFAULT_GROUP\",\"module\":\"naming\",\"serviceName\":\"";
 
     private static final String CONFIGURATION = "\"group\":\"DEFAULT_GROUP\",\"tenant\":\"\",\"dataId\":\"";
 
     private final Security security;
 
+    /** The JSON of a request about a service, up to its name. */
+    private final String beforeService;
+
     public NacosProtocol(Security security) {
+        this(security, "public");
+    }
+
+    /** @param namespace that of the services; it must need no escaping in JSON */
+    public NacosProtocol(Security security, String namespace) {
         this.security = security;
+        this.beforeService = "{\"headers\":{},\"namespace\":\"" + namespace
+                + "\",\"groupName\":\"DEFAULT_GROUP\",\"module\":\"naming\",\"serviceName\":\"";
     }
 
     @Override
@@ -90,7 +97,7 @@ public final class NacosProtocol implements WireProtocol {
     public byte[] register(String service, Address instance, String version) {
         return request(
                 "InstanceRequest",
-                '{' + SERVICE + service + "\",\"type\":\"registerInstance\",\"instance\":" + json(instance, version)
+                beforeService + service + "\",\"type\":\"registerInstance\",\"instance\":" + json(instance, version)
                         + '}');
     }
 
@@ -100,7 +107,7 @@ public final class NacosProtocol implements WireProtocol {
                 instances.stream().map(instance -> json(instance, version)).toList();
         return List.of(request(
                 "BatchInstanceRequest",
-                '{' + SERVICE + service + "\",\"type\":\"batchRegisterInstance\",\"instances\":["
+                beforeService + service + "\",\"type\":\"batchRegisterInstance\",\"instances\":["
                         + String.join(",", each) + "]}"));
     }
 
@@ -116,7 +123,7 @@ public final class NacosProtocol implements WireProtocol {
                 .replace("\"metadata\":{", "\"metadata\":{\"" + Listed.CHECK + "\":\"none\",");
         return request(
                 "PersistentInstanceRequest",
-                '{' + SERVICE + service + "\",\"type\":\"registerInstance\",\"instance\":" + persistent + '}');
+                beforeService + service + "\",\"type\":\"registerInstance\",\"instance\":" + persistent + '}');
     }
 
     @Override
@@ -146,7 +153,7 @@ public final class NacosProtocol implements WireProtocol {
     public byte[] deregister(String service, Address instance) {
         return request(
                 "InstanceRequest",
-                '{' + SERVICE + service + "\",\"type\":\"deregisterInstance\",\"instance\":" + json(instance, "")
+                beforeService + service + "\",\"type\":\"deregisterInstance\",\"instance\":" + json(instance, "")
                         + '}');
     }
 
@@ -163,7 +170,7 @@ public final class NacosProtocol implements WireProtocol {
 
     @Override
     public byte[] subscribe(String service) {
-        return request("SubscribeServiceRequest", '{' + SERVICE + service + "\",\"subscribe\":true,\"clusters\":\"\"}");
+        return request("SubscribeServiceRequest", beforeService + service + "\",\"subscribe\":true,\"clusters\":\"\"}");
     }
 
     @Override
@@ -175,7 +182,7 @@ public final class NacosProtocol implements WireProtocol {
     public byte[] query(String service) {
         return request(
                 "ServiceQueryRequest",
-                '{' + SERVICE + service + "\",\"cluster\":\"\",\"healthyOnly\":false,\"udpPort\":0}");
+                beforeService + service + "\",\"cluster\":\"\",\"healthyOnly\":false,\"udpPort\":0}");
     }
 
     @Override
@@ -185,7 +192,9 @@ public final class NacosProtocol implements WireProtocol {
 
     @Override
     public String describe(byte[] reply) {
-        return new String(reply, StandardCharsets.UTF_8);
+        JsonNode body = body(reply);
+        return "error " + body.path("errorCode").asInt() + ": "
+                + body.path("message").asText();
     }
 
     @Override
@@ -195,11 +204,14 @@ public final class NacosProtocol implements WireProtocol {
 
     @Override
     public @Nullable ListUpdate decodeList(byte[] message) {
+        JsonNode service = body(message).path("serviceInfo");
+        return service.isObject() ? listUpdate(service) : null;
+    }
+
+    private static JsonNode body(byte[] message) {
         try {
-            byte[] body =
-                    Payload.parseFrom(Gzip.unpack(message)).getBody().getValue().toByteArray();
-            JsonNode service = JSON.readTree(body).path("serviceInfo");
-            return service.isObject() ? listUpdate(service) : null;
+            return JSON.readTree(
+                    Payload.parseFrom(Gzip.unpack(message)).getBody().getValue().toByteArray());
         } catch (InvalidProtocolBufferException failure) {
             throw new IllegalArgumentException("message of " + message.length + " bytes: invalid Payload", failure);
         } catch (IOException failure) {
