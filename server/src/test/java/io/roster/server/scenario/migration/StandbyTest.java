@@ -234,7 +234,9 @@ class StandbyTest extends Sites {
         a.close();
         clocks.skip(MINUTE);
 
-        assertThat(roster(b, "migrate", "finish", "--force")).contains("only the pairing with the silent site");
+        assertThat(roster(b, "migrate", "finish", "--force"))
+                .startsWith("1 ")
+                .contains("only the pairing with the silent site");
 
         b.publish("limits", "7");
         c.awaitContent("limits", "7");

@@ -412,7 +412,11 @@ public final class MigrationCommands {
                     .build();
             while (true) {
                 try {
-                    print(server.migration().finishMove(request), out);
+                    MoveStatus after = server.migration().finishMove(request);
+                    print(after, out);
+                    if (after.getState() == MoveStatus.State.STATE_RUNNING) {
+                        throw new CommandException("the migration or pairing that this site has started still runs");
+                    }
                     return;
                 } catch (StatusRuntimeException failure) {
                     if (failure.getStatus().getCode() != Code.ABORTED) {
