@@ -56,7 +56,7 @@ public record Verdict(Result result, String reason) {
                     String.format(
                             Locale.ROOT,
                             "The generator needs a larger heap. Set JDK_JAVA_OPTIONS=-Xmx%dm.",
-                            2 * bytes >> 20)));
+                            (2 * bytes) >> 20)));
         }
         return Optional.empty();
     }

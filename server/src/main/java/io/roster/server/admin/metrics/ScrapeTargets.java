@@ -77,7 +77,8 @@ public record ScrapeTargets(Registry registry, AccessControl access) {
 
         @Override
         public CompletableFuture<Iterator<byte[]>> next(IntConsumer reserve) {
-            List<CompletableFuture<ServiceFacts>> batch = Iterators.getNext(batches, List.<ServiceName>of()).stream()
+            List<ServiceName> names = batches.hasNext() ? batches.next() : List.of();
+            List<CompletableFuture<ServiceFacts>> batch = names.stream()
                     .map(name -> registry.facts(name).thenApply(facts -> reserved(facts, reserve)))
                     .toList();
             hasEnded = !batches.hasNext();

@@ -143,16 +143,16 @@ public final class ServiceCalls {
         return new OverrideRequest(
                 new SetOverride(service, key, patch(request), SetOverride.Condition.LASTING),
                 decoder.metadata(request.getAddedMetadataMap()),
-                unreserved("removed_metadata", request.getRemovedMetadataList()),
+                removedKeys(request.getRemovedMetadataList()),
                 request.getClearEnabled(),
                 request.hasExpected() ? values(request.getExpected()) : null);
     }
 
     /** Only a drain and its end change the keys that describe it. */
-    private Set<String> unreserved(String field, Collection<String> keys) {
+    private Set<String> removedKeys(Collection<String> keys) {
         for (String key : keys) {
             if (MetadataView.isMark(key)) {
-                throw RegistryException.invalid(field, key, ErrorText.UNRESERVED_KEY.of());
+                throw RegistryException.invalid("removed_metadata", key, ErrorText.UNRESERVED_KEY.of());
             }
         }
         return decoder.limits().metadata(Maps.toMap(keys, key -> "")).keySet();
