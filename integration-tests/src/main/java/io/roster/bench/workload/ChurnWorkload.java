@@ -98,7 +98,10 @@ final class ChurnWorkload implements Workload {
         Violations violations = new Violations();
         SlowPushes slowPushes = slowPushes(server, plan);
         PropagationTimer propagation = new PropagationTimer(
-                group.wire(), violations, slowPushes == null ? PropagationTimer.Observer.NONE : slowPushes::onPush);
+                group.wire(),
+                expected,
+                violations,
+                slowPushes == null ? PropagationTimer.Observer.NONE : slowPushes::onPush);
         CheckedSubscribers subscribers = CheckedSubscribers.connect(
                 subscribing, names, streams, subscribersEach, violations, propagation::listenerFor);
         QuietPeriod.awaitFirstPushes(group.wire());

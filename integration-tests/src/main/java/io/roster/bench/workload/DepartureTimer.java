@@ -12,6 +12,7 @@ import io.roster.bench.wire.WireProtocol;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 
 /** Measures how long each subscriber still lists the instances of clients that have disappeared. Thread: any. */
 final class DepartureTimer {
@@ -61,12 +62,11 @@ final class DepartureTimer {
     ListChangeListener listenerFor(BenchClient client) {
         return new ListChangeListener() {
             @Override
-            public void onUpserted(Listed instance) {
-                registered.countDown();
-            }
-
-            @Override
-            public void onRemoved(Address address) {
+            public void onChanged(Address address, @Nullable Listed former, @Nullable Listed next) {
+                if (next != null) {
+                    registered.countDown();
+                    return;
+                }
                 Long since = timedFromNs.get(address);
                 if (since != null) {
                     stats.forLoopOf(client.transport()).recordEvent(System.nanoTime() - since);

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restarts all programs, one after the other. Each has one instance and calls five other services. It deregisters, and ends when it has
@@ -129,8 +130,8 @@ final class RollingWorkload implements Workload {
             boolean isFirst = !list.isInitialized();
             list.apply(update, new ListChangeListener() {
                 @Override
-                public void onUpserted(Listed instance) {
-                    long dueNs = ChurnRequests.dueNs(instance.version());
+                public void onChanged(Address address, @Nullable Listed former, @Nullable Listed next) {
+                    long dueNs = next == null ? Long.MIN_VALUE : ChurnRequests.dueNs(next.version());
                     if (!isFirst && dueNs != Long.MIN_VALUE) {
                         seen.forLoopOf(client.transport()).recordEvent(System.nanoTime() - dueNs);
                     }

@@ -57,8 +57,9 @@ class LoadTestIT {
     }
 
     @AfterEach
-    void nothingIsLeft() throws Exception {
-        assertThat(contents()).isEqualTo(before);
+    void nothingIsLeft() {
+        await().atMost(Timeouts.PROCESS)
+                .untilAsserted(() -> assertThat(contents()).isEqualTo(before));
     }
 
     @ParameterizedTest
@@ -69,6 +70,7 @@ class LoadTestIT {
         assertThat(report)
                 .contains("Load test of " + servers.replace(",", ", ") + ", Roster ", "\nCARRIED: ")
                 .containsPattern("clients +60 +60");
+        assertThat(contents()).isEqualTo(before);
         for (int member = 0; member < 3; member++) {
             assertThat(report).containsPattern(":" + cluster.clusterPort(member) + " +\\d\\.\\d\\d cores +\\d+ MiB");
         }
@@ -84,7 +86,7 @@ class LoadTestIT {
             cluster.resume(2);
         }
 
-        assertThat(end(test, 3)).contains("NOT CARRIED: ");
+        assertThat(end(test, 3)).contains("NOT CARRIED: ", "its metrics at");
     }
 
     @Test
@@ -101,23 +103,18 @@ class LoadTestIT {
     /** A process that a shell without job control has started ignores SIGINT. The JVM treats both signals alike. */
     @Test
     void aStoppedTestCleansUp() throws Exception {
-        Process test = startUntil(LOAD + " --duration 1h --max-latency 1m", "Raising");
+        Process test = startUntil(LOAD + " --duration 20m --max-latency 1m", "Raising");
         signal("-TERM", test);
 
-        assertThat(end(test, 143))
-                .contains("has no verdict", "Deleted the namespace")
-                .doesNotContain("CARRIED");
+        assertThat(end(test, 143)).contains("has no verdict").doesNotContain("CARRIED");
+        assertThat(contents()).isEqualTo(before);
     }
 
     @Test
-    void theNextTestCleansUpAfterAKilledOne() throws Exception {
-        startUntil(LOAD + " --duration 1h --max-latency 1m", "Raising")
-                .destroyForcibly()
-                .waitFor();
-        assertThat(output("namespace list", 0)).contains("load-test-");
-        await().atMost(Timeouts.PROCESS).until(() -> !output("services", 0).contains("load-test-"));
+    void aKilledTestLeavesNothingEither() throws Exception {
+        Process test = startUntil(LOAD + " --duration 20m --max-latency 1m", "Raising");
 
-        assertThat(output(LOAD + " --duration 2s --max-latency 1m", 0)).containsOnlyOnce("of an earlier test");
+        assertThat(test.destroyForcibly().waitFor()).isEqualTo(137);
     }
 
     private String contents() throws Exception {

@@ -54,10 +54,12 @@ public final class ChurnRequests implements RequestSequence {
         Place place = places.get(at);
         if (!gone[at] && random.nextInt(REMOVAL_EVERY) == 0) {
             gone[at] = true;
+            expected.times().add(place.address(), nowNs, true);
             expected.remove(place.service(), place.address());
             return wire.deregister(place.service(), place.address());
         }
         gone[at] = false;
+        expected.times().add(place.address(), nowNs, false);
         String version = "t" + nowNs;
         expected.put(place.service(), Listed.of(place.address(), version));
         return wire.register(place.service(), place.address(), version);

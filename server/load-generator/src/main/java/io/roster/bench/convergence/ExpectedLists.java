@@ -18,6 +18,12 @@ public final class ExpectedLists {
 
     private final Map<String, Map<Address, Listed>> services = new ConcurrentHashMap<>();
 
+    private final ChangeTimes times = new ChangeTimes();
+
+    ChangeTimes times() {
+        return times;
+    }
+
     public void put(String service, Listed instance) {
         services.computeIfAbsent(service, name -> new ConcurrentHashMap<>()).put(instance.address(), instance);
     }

@@ -4,12 +4,15 @@ package io.roster.bench.convergence;
 
 import io.roster.bench.load.BenchClient;
 import io.roster.bench.load.RequestStats;
+import io.roster.bench.wire.Address;
 import io.roster.bench.wire.Listed;
 import io.roster.bench.wire.WireProtocol;
+import org.jspecify.annotations.Nullable;
 
 /** Measures the time from when a change of {@link ChurnRequests} was due until a subscriber sees it. Thread: any. */
 public final class PropagationTimer {
 
+    private final ChangeTimes times;
     private final Violations violations;
     private final Observer observer;
     private volatile RequestStats stats;
@@ -22,7 +25,8 @@ public final class PropagationTimer {
         void onPush(long dueNs, long seenNs);
     }
 
-    public PropagationTimer(WireProtocol wire, Violations violations, Observer observer) {
+    public PropagationTimer(WireProtocol wire, ExpectedLists expected, Violations violations, Observer observer) {
+        this.times = expected.times();
         this.observer = observer;
         this.violations = violations;
         this.stats = new RequestStats(wire);
@@ -41,13 +45,12 @@ public final class PropagationTimer {
     public ListChangeListener listenerFor(BenchClient client) {
         return new ListChangeListener() {
             @Override
-            public void onUpserted(Listed instance) {
-                long dueNs = ChurnRequests.dueNs(instance.version());
-                if (dueNs != Long.MIN_VALUE) {
-                    long seenNs = System.nanoTime();
+            public void onChanged(Address instance, @Nullable Listed former, @Nullable Listed next) {
+                long seenNs = System.nanoTime();
+                times.forEachBetween(instance, former, next, dueNs -> {
                     stats.forLoopOf(client.transport()).recordEvent(seenNs - dueNs);
                     observer.onPush(dueNs, seenNs);
-                }
+                });
             }
 
             @Override

@@ -88,7 +88,7 @@ public final class SubscriberList {
         Listed former = list.put(instance.address(), instance);
         digest += instance.digest() - (former == null ? 0 : former.digest());
         if (!instance.equals(former)) {
-            listener.onUpserted(instance);
+            listener.onChanged(instance.address(), former, instance);
         }
     }
 
@@ -96,7 +96,7 @@ public final class SubscriberList {
         Listed former = list.remove(address);
         if (former != null) {
             digest -= former.digest();
-            listener.onRemoved(address);
+            listener.onChanged(address, former, null);
         }
     }
 }

@@ -130,7 +130,7 @@ public final class ClientGroup implements AutoCloseable {
     public void request(BenchClient client, byte[] request, Runnable done) {
         client.execute(() -> client.requestOrQueue(request, System.nanoTime(), (requester, timedFromNs, reply) -> {
             if (!wire.isSuccess(reply)) {
-                failure.compareAndSet(null, "refused: " + wire.describe(reply));
+                failure.compareAndSet(null, "rejected with " + wire.describe(reply));
             }
             done.run();
         }));

@@ -62,7 +62,7 @@ final class LoadClients implements AutoCloseable {
         this.group = group;
         this.wire = group.wire();
         Violations violations = new Violations();
-        this.propagation = new PropagationTimer(wire, violations, PropagationTimer.Observer.NONE);
+        this.propagation = new PropagationTimer(wire, expected, violations, PropagationTimer.Observer.NONE);
         this.subscribers = new CheckedSubscribers(group, violations);
     }
 

@@ -88,7 +88,7 @@ public final class GrpcConnection {
             ResponseListener responses) {
         ClientCall<byte[], byte[]> call = start(method, responses, status -> {
             if (!status.isOk()) {
-                failures.onEnd(status.toString());
+                failures.onEnd(Statuses.text(status));
             }
         });
         call.request(2);
@@ -99,7 +99,7 @@ public final class GrpcConnection {
     /** Opens a stream. The listener's {@link TransportListener#onEnd} receives the status when it ends. */
     public ClientCall<byte[], byte[]> open(
             MethodDescriptor<byte[], byte[]> method, TransportListener listener, ResponseListener responses) {
-        ClientCall<byte[], byte[]> stream = start(method, responses, status -> listener.onEnd(status.toString()));
+        ClientCall<byte[], byte[]> stream = start(method, responses, status -> listener.onEnd(Statuses.text(status)));
         stream.request(Integer.MAX_VALUE);
         return stream;
     }

@@ -125,7 +125,7 @@ final class NacosTransport implements ClientTransport {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        listener.onEnd(status.toString());
+                        listener.onEnd(Statuses.text(status));
                     }
                 },
                 new Metadata());

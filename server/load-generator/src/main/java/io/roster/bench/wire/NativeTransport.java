@@ -81,7 +81,7 @@ final class NativeTransport extends ClientCall.Listener<byte[]> implements Clien
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        listener.onEnd(status.toString());
+        listener.onEnd(Statuses.text(status));
     }
 
     @Override

@@ -37,6 +37,9 @@ import picocli.CommandLine.Parameters;
                 + " that was acknowledged before the call. Needs the role operate in all namespaces.")
 final class DownloadBackupCommand extends ServerCommand {
 
+    /** The server reads all data of a backup before it sends the first byte. */
+    private static final int READ_TIMEOUT_MS = 300_000;
+
     @Parameters(
             paramLabel = "FILE",
             description = "The backup to write, or - for standard output. An existing file is replaced only when the"
@@ -89,7 +92,7 @@ final class DownloadBackupCommand extends ServerCommand {
     private void download(Connection server, Path draft) throws IOException {
         try (FileChannel channel = PrivateFiles.open(draft, StandardOpenOption.CREATE_NEW)) {
             OutputStream target = Channels.newOutputStream(channel);
-            HttpURLConnection http = server.get("v1/roster/backup?allowStale=" + allowsStale);
+            HttpURLConnection http = server.get("v1/roster/backup?allowStale=" + allowsStale, READ_TIMEOUT_MS);
             isStale = http == null ? overGrpc(server, target) : overHttp(http, target);
             channel.force(true);
         }

@@ -16,6 +16,7 @@ import io.roster.server.cluster.member.Members;
 import io.roster.server.config.ConfigEntry;
 import io.roster.server.config.ConfigKey;
 import io.roster.server.core.model.InstanceKey;
+import io.roster.server.core.model.Namespace;
 import io.roster.server.core.model.ServiceName;
 import io.roster.server.core.model.StampClock;
 import io.roster.server.core.state.Registry;
@@ -638,7 +639,7 @@ public final class Synchronizer implements SourceReader.Listener {
     }
 
     public boolean has(String namespace) {
-        return plan.getSource().getNamespacesCount() == 0
+        return (plan.getSource().getNamespacesCount() == 0 && !Namespace.isOfLoadTest(namespace))
                 || plan.getSource().getNamespacesList().contains(namespace);
     }
 

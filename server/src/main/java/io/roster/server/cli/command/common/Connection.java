@@ -209,8 +209,8 @@ public final class Connection implements AutoCloseable {
 
     /** See {@link HttpChannel#get}; null if the address is a gRPC port. */
     @Nullable
-    public HttpURLConnection get(String path) throws IOException {
-        return http == null ? null : http.get(path, token());
+    public HttpURLConnection get(String path, int readTimeoutMs) throws IOException {
+        return http == null ? null : http.get(path, token(), readTimeoutMs);
     }
 
     /** The channel for unary calls, with the credentials of the caller. */

@@ -35,9 +35,6 @@ final class HttpChannel extends Channel {
 
     static final int CONNECT_TIMEOUT_MS = 3_000;
 
-    /** The server reads all data of a backup before it sends the first byte. */
-    private static final int DOWNLOAD_TIMEOUT_MS = 300_000;
-
     private final String address;
     private final @Nullable SSLSocketFactory tls;
     private boolean hasEchoed;
@@ -121,9 +118,9 @@ final class HttpChannel extends Channel {
      * @param token empty for none
      * @throws io.grpc.StatusRuntimeException if the server rejects the request
      */
-    HttpURLConnection get(String path, String token) throws IOException {
+    HttpURLConnection get(String path, String token, int readTimeoutMs) throws IOException {
         HttpURLConnection http = open(path);
-        http.setReadTimeout(DOWNLOAD_TIMEOUT_MS);
+        http.setReadTimeout(readTimeoutMs);
         if (!token.isEmpty()) {
             http.setRequestProperty("Authorization", "Bearer " + token);
         }

@@ -4,8 +4,8 @@ package io.roster.server.cli.command.load;
 
 import com.google.common.math.IntMath;
 import io.roster.bench.sizing.Load;
-import io.roster.server.cli.command.common.Invocation;
-import io.roster.server.cli.command.common.Table;
+import io.roster.server.cli.command.common.CommandException;
+import io.roster.server.cli.command.common.TimeArgument;
 import java.math.RoundingMode;
 import java.time.Duration;
 import picocli.CommandLine.Option;
@@ -14,7 +14,12 @@ import picocli.CommandLine.Option;
 final class LoadOptions {
 
     private static final int MAX_COUNT = 1_000_000;
-    private static final Duration LONGEST = Duration.ofHours(1);
+
+    /** With more, the requests that one client may have under way could limit the rate. */
+    private static final long MAX_CHANGES_PER_CLIENT = 100;
+
+    /** The clients do not renew a login, which lasts 30 minutes by default. */
+    private static final Duration LONGEST = Duration.ofMinutes(20);
 
     /** The clients that a load test imitates. */
     enum Protocol {
@@ -47,7 +52,8 @@ final class LoadOptions {
             names = "--changes",
             paramLabel = "PER_SECOND",
             required = true,
-            description = "How many instances change, leave or return each second, over all services.")
+            description =
+                    "How many instances change, leave or return each second, over all services. At most 100 for each client.")
     private int changes;
 
     @Option(
@@ -58,45 +64,45 @@ final class LoadOptions {
 
     @Option(
             names = "--duration",
-            paramLabel = "DURATION",
+            paramLabel = "TIME",
             description = "How long the full load is measured, after it has been raised in steps. Default: 1m.")
-    private Duration duration = Duration.ofMinutes(1);
+    private TimeArgument duration = new TimeArgument("1m");
 
     @Option(
             names = "--max-latency",
-            paramLabel = "DURATION",
+            paramLabel = "TIME",
             description =
                     "The time within which 99 percent of the changes must be acknowledged and pushed. Default: 1s.")
-    private Duration maxLatency = Duration.ofSeconds(1);
+    private TimeArgument maxLatency = new TimeArgument("1s");
 
     Protocol protocol() {
         return protocol;
     }
 
     /** Checks the options. */
-    Load load(Invocation invocation) {
-        check(invocation, "--clients", clients, 1, MAX_COUNT);
+    Load load() {
+        check("--clients", clients, 1, MAX_COUNT);
         check(
-                invocation,
                 "--services",
                 services,
                 IntMath.divide(clients, Load.MAX_INSTANCES_PER_SERVICE, RoundingMode.UP),
                 MAX_COUNT);
-        check(invocation, "--subscriptions", subscriptions, 0, services);
-        check(invocation, "--changes", changes, 1, MAX_COUNT);
-        if (duration.toSeconds() < 2 || duration.compareTo(LONGEST) > 0) {
-            throw invocation.wrong("--duration: " + Table.duration(duration.toMillis()) + " (expected: 2s to 1h)");
+        check("--subscriptions", subscriptions, 0, services);
+        check("--changes", changes, 1, (int) Math.min(MAX_COUNT, MAX_CHANGES_PER_CLIENT * clients));
+        Duration measured = Duration.ofMillis(duration.durationMs("--duration"));
+        if (measured.toSeconds() < 2 || measured.compareTo(LONGEST) > 0) {
+            throw new CommandException("--duration: " + duration + " (expected: 2s to 20m)");
         }
-        if (maxLatency.isZero() || maxLatency.toSeconds() > 60) {
-            throw invocation.wrong(
-                    "--max-latency: " + Table.duration(maxLatency.toMillis()) + " (expected: 1ms to 1m)");
+        Duration allowed = Duration.ofMillis(maxLatency.durationMs("--max-latency"));
+        if (allowed.toSeconds() > 60) {
+            throw new CommandException("--max-latency: " + maxLatency + " (expected: at most 1m)");
         }
-        return new Load(clients, services, subscriptions, changes, duration, maxLatency);
+        return new Load(clients, services, subscriptions, changes, measured, allowed);
     }
 
-    private static void check(Invocation invocation, String option, int value, int min, int max) {
+    private static void check(String option, int value, int min, int max) {
         if (value < min || value > max) {
-            throw invocation.wrong(option + ": " + value + " (expected: " + min + " to " + max + ')');
+            throw new CommandException(option + ": " + value + " (expected: " + min + " to " + max + ')');
         }
     }
 }

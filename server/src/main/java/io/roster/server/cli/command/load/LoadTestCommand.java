@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.cli.command.load;
 
+import com.google.common.base.Stopwatch;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.roster.bench.sizing.Load;
 import io.roster.bench.sizing.LoadRun;
@@ -11,16 +14,17 @@ import io.roster.bench.wire.NacosProtocol;
 import io.roster.bench.wire.NativeProtocol;
 import io.roster.bench.wire.Security;
 import io.roster.bench.wire.WireProtocol;
-import io.roster.proto.v1.GetMoveRequest;
 import io.roster.proto.v1.GetServerRequest;
+import io.roster.proto.v1.ListMembersRequest;
 import io.roster.proto.v1.ListServicesRequest;
-import io.roster.proto.v1.MoveStatus;
+import io.roster.proto.v1.Member;
 import io.roster.proto.v1.ServerSummary;
 import io.roster.server.cli.command.common.CommandException;
 import io.roster.server.cli.command.common.Connection;
 import io.roster.server.cli.command.common.ServerAddress;
 import io.roster.server.cli.command.common.ServerCommand;
 import io.roster.server.cli.logging.Logging;
+import io.roster.server.core.model.Namespace;
 import io.roster.server.settings.Setting;
 import io.roster.server.transport.http.Json;
 import java.io.IOException;
@@ -29,9 +33,12 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,6 +58,11 @@ public final class LoadTestCommand extends ServerCommand {
     /** Gentle, because the test is about the steady load, not about a restart of all clients. */
     private static final long CONNECTS_PER_SECOND = 500;
 
+    /** For calls to a server that the load may have overwhelmed. */
+    private static final int SHORT_TIMEOUT_S = 5;
+
+    private static final long POLL_MS = 100;
+
     @Mixin
     private final LoadOptions options = new LoadOptions();
 
@@ -59,7 +71,7 @@ public final class LoadTestCommand extends ServerCommand {
 
     @Override
     protected void run(Connection server, PrintWriter out) throws IOException {
-        Load load = options.load(invocation);
+        Load load = options.load();
         List<ServerAddress> targets = connection.servers(server);
         ServerSummary summary = server.operator().getServer(GetServerRequest.getDefaultInstance());
         Run run = new Run(server, load, targets, summary, out);
@@ -91,23 +103,22 @@ public final class LoadTestCommand extends ServerCommand {
         Verdict execute() {
             Logging.startForCommand();
             checkTargets();
-            checkNoMigration();
             MemberUsage usage = new MemberUsage(server, (int) setting(Setting.PORT));
-            TestNamespace.deleteLeftovers(server)
-                    .forEach(id -> invocation.progress("Deleted the namespace " + id + " of an earlier test."));
+            // It is never created, so it exists only while it has instances. Even a killed test leaves nothing.
+            String namespace = Namespace.newLoadTestId();
             try (Interruption interruption = new Interruption()) {
-                TestNamespace namespace = TestNamespace.create(server);
-                invocation.progress("Created the namespace " + namespace.id() + '.');
+                invocation.progress("Using the namespace " + namespace + '.');
                 try {
-                    return measure(namespace.id(), usage, interruption);
+                    return measure(namespace, usage, interruption);
                 } finally {
-                    delete(namespace);
+                    awaitRemoval(namespace);
                 }
             }
         }
 
         /** Otherwise a mistyped address, or a proxy without gRPC, would look like an overloaded cluster. */
         private void checkTargets() {
+            Set<String> expected = identity(server);
             for (ServerAddress target : targets) {
                 if ((target.trust() == null) != (server.address().trust() == null)) {
                     throw new CommandException("--server: either all addresses or none must use TLS");
@@ -118,6 +129,10 @@ public final class LoadTestCommand extends ServerCommand {
                             .listServices(ListServicesRequest.newBuilder()
                                     .setPageSize(1)
                                     .build());
+                    if (Collections.disjoint(identity(each), expected)) {
+                        throw new CommandException("--server: " + target.hostPort() + " and "
+                                + server.address().hostPort() + " do not belong to the same cluster");
+                    }
                 } catch (IOException | StatusRuntimeException unusable) {
                     throw new CommandException(
                             "--server: " + target.hostPort() + " cannot be used for gRPC: " + unusable.getMessage());
@@ -125,15 +140,17 @@ public final class LoadTestCommand extends ServerCommand {
             }
         }
 
-        /** The other site of a pairing is part of the installation, but the source of a migration is not. */
-        private void checkNoMigration() {
-            MoveStatus migration = server.migration().getMove(GetMoveRequest.getDefaultInstance());
-            if (migration.getState() == MoveStatus.State.STATE_RUNNING
-                    && !migration.getReadOnly()
-                    && !migration.getSource().startsWith("roster://")) {
-                throw new CommandException("a migration is running, which would copy the load to "
-                        + migration.getSource() + ". Run the test before or after the migration");
-            }
+        /** The names of a cluster's members, or the ID of a standalone server. */
+        private static Set<String> identity(Connection asked) {
+            Set<String> members =
+                    asked.operator().listMembers(ListMembersRequest.getDefaultInstance()).getMembersList().stream()
+                            .map(Member::getName)
+                            .collect(Collectors.toSet());
+            return members.isEmpty()
+                    ? Set.of(asked.operator()
+                            .getServer(GetServerRequest.getDefaultInstance())
+                            .getServerId())
+                    : members;
         }
 
         private Verdict measure(String namespace, MemberUsage usage, Interruption interruption) {
@@ -148,6 +165,10 @@ public final class LoadTestCommand extends ServerCommand {
                 Outcome outcome = run.run(connectsPerSecond, usage::start);
                 if (interruption.hasHappened()) {
                     throw new InterruptedException();
+                }
+                if (outcome.failure() != null && services(namespace).getCode() == Status.Code.UNAUTHENTICATED) {
+                    throw new CommandException("the credentials have expired or were revoked during the test, so it has"
+                            + " no verdict. Log in again, or use an API token");
                 }
                 return report(
                         Verdict.of(load, outcome, clientsPerMachine()),
@@ -170,13 +191,33 @@ public final class LoadTestCommand extends ServerCommand {
             return Long.parseLong(summary.getLimitsOrThrow(setting.key()).split(" ", 2)[0]);
         }
 
-        /** A namespace that stays does not change the verdict. */
-        private void delete(TestNamespace namespace) {
+        /** The last deregistrations may still be on their way to the member that the user asks next. */
+        private void awaitRemoval(String namespace) {
+            Stopwatch waited = Stopwatch.createStarted();
+            Status left = services(namespace);
+            while (left.getCode() == Status.Code.ALREADY_EXISTS && waited.elapsed(TimeUnit.SECONDS) < SHORT_TIMEOUT_S) {
+                Uninterruptibles.sleepUninterruptibly(POLL_MS, TimeUnit.MILLISECONDS);
+                left = services(namespace);
+            }
+            if (!left.isOk()) {
+                invocation.warn("the namespace " + namespace + " may still have instances. The servers remove them"
+                        + " when the grace periods of their clients end");
+            }
+        }
+
+        /** OK if the namespace has no services, ALREADY_EXISTS if it has some, or else why that is not known. */
+        private Status services(String namespace) {
             try {
-                namespace.delete(targets);
-                invocation.progress("Deleted the namespace " + namespace.id() + '.');
-            } catch (CommandException stays) {
-                invocation.warn(String.valueOf(stays.getMessage()));
+                int count = server.registry()
+                        .withDeadlineAfter(SHORT_TIMEOUT_S, TimeUnit.SECONDS)
+                        .listServices(ListServicesRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .setPageSize(1)
+                                .build())
+                        .getServicesCount();
+                return count == 0 ? Status.OK : Status.ALREADY_EXISTS;
+            } catch (StatusRuntimeException unknown) {
+                return unknown.getStatus();
             }
         }
 

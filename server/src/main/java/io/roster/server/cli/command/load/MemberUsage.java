@@ -33,6 +33,9 @@ final class MemberUsage {
     private static final String MAX_HEAP = "jvm_memory_max_bytes{area=\"heap\"}";
     private static final Set<String> WANTED = Set.of(CPU, STARTED, RESIDENT, HEAP, MAX_HEAP);
 
+    /** The load may have overwhelmed the member. */
+    private static final int TIMEOUT_MS = 5_000;
+
     private static final double MIB = 1 << 20;
 
     private final Connection server;
@@ -106,7 +109,7 @@ final class MemberUsage {
         Map<String, Double> values = new HashMap<>();
         String problem = "";
         try (Connection connection = server.to(member)) {
-            HttpURLConnection page = connection.get("/metrics");
+            HttpURLConnection page = connection.get("metrics", TIMEOUT_MS);
             if (page == null) {
                 throw new IOException("no response over HTTP");
             }

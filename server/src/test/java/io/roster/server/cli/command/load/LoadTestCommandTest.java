@@ -3,19 +3,22 @@
 package io.roster.server.cli.command.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.roster.proto.v1.WatchRequest;
 import io.roster.server.cli.CommandProcess;
 import io.roster.server.cli.CommandProcess.Result;
 import io.roster.server.fixture.Ports;
+import io.roster.server.fixture.server.SecuredServer;
 import io.roster.server.fixture.server.Site;
+import io.roster.server.security.authentication.UsersText;
 import io.roster.server.settings.Setting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +32,6 @@ class LoadTestCommandTest {
     /** The limit of the latency is so high that a busy machine meets it. */
     private static final String LOAD =
             "load-test --clients 40 --services 5 --subscriptions 3 --changes 20 --duration 2s --max-latency 1m";
-
-    private static final String MARK = "Created by roster load-test, which deletes it again.";
 
     @TempDir
     Path folder;
@@ -51,8 +52,9 @@ class LoadTestCommandTest {
             assertThat(report.get("verdict").asText()).isEqualTo("CARRIED");
             assertThat(report.at("/achieved/clients").asInt()).isEqualTo(40);
             assertThat(report.at("/achieved/replies/samples").asInt()).isBetween(30, 40);
-            // Each service has 24 subscribers. A deregistration has no version whose age they could measure.
-            assertThat(report.at("/achieved/pushes/samples").asInt()).isBetween(5 * 24, 60 * 24);
+            // Each service has 24 subscribers. They miss an instance only if it comes and goes between two pushes.
+            assertThat(report.at("/achieved/pushes/samples").asInt())
+                    .isCloseTo(24 * report.at("/achieved/replies/samples").asInt(), withinPercentage(10));
             assertThat(report.at("/achieved/members/0/cpuCores").asDouble()).isPositive();
             assertThat(report.at("/achieved/members/0/heapMib").asDouble()).isPositive();
             assertThat(contents(site)).isEqualTo(before);
@@ -96,28 +98,53 @@ class LoadTestCommandTest {
 
             assertThat(result.exitCode()).as("%s", result).isEqualTo(4);
             assertThat(result.out()).contains("INCONCLUSIVE: The generator needs a larger heap");
-            assertThat(result.err()).doesNotContain("Created");
+            assertThat(result.err()).doesNotContain("Connecting");
         }
     }
 
     @Test
-    void onlyItsOwnUnusedNamespacesAreDeleted() throws IOException {
+    void aRevokedTokenIsNoVerdictOnTheServer() throws IOException {
+        try (SecuredServer server = new SecuredServer(folder);
+                CommandProcess shell = new CommandProcess(folder, Map.of("ROSTER_TOKEN", server.operator.secret()))) {
+            String line = LOAD.replace("2s", "2m") + " --server 127.0.0.1:" + server.port();
+            CompletableFuture<Result> test = CompletableFuture.supplyAsync(() -> shell.run(line));
+            Site.eventually(() ->
+                    assertThat(server.internals().registry().stats().claims()).isPositive());
+
+            server.replaceUsers(new UsersText());
+
+            assertThat(test.join().exitCode()).as("%s", test.join()).isEqualTo(1);
+            assertThat(test.join().err()).contains("the credentials have expired");
+        }
+    }
+
+    @Test
+    void twoRegistriesAreNoCluster() throws IOException {
         try (Site site = site(Map.of());
+                Site other = new Site(folder.resolve("other"), Map.of());
                 CommandProcess shell = shell(site)) {
-            site.roster("namespace", "create", "load-test-of-a-user", "--description", "Ours");
-            for (String id : List.of("load-test-left", "load-test-watched", "load-test-filled", "copied")) {
-                site.roster("namespace", "create", id, "--description", MARK);
+            Result result = shell.run(LOAD + " --server 127.0.0.1:" + site.port() + ",127.0.0.1:" + other.port());
+
+            assertThat(result.exitCode()).isEqualTo(1);
+            assertThat(result.err()).contains("do not belong to the same cluster");
+        }
+    }
+
+    @Test
+    void aPairedSiteGetsNothing() throws IOException {
+        try (Site site = site(Map.of());
+                Site other = new Site(folder.resolve("other"), Map.of());
+                CommandProcess shell = shell(site)) {
+            site.roster("migrate", "check", Site.Api.ROSTER.at(other.port()));
+            site.roster("migrate", "start", "--reserve");
+            String before = contents(site) + contents(other);
+
+            for (Site tested : List.of(site, other)) {
+                Result result = shell.run(LOAD.replace("2s", "8s") + " --server 127.0.0.1:" + tested.port());
+
+                assertThat(result.exitCode()).as("%s", result).isZero();
+                assertThat(contents(site) + contents(other)).isEqualTo(before);
             }
-            site.roster("register", "a", "127.0.0.9:1", "-n", "load-test-filled", "--metadata", "roster.check=none");
-            WatchRequest.Builder watch = WatchRequest.newBuilder();
-            watch.getServiceBuilder().setNamespace("load-test-watched").setName("a");
-            var unused = site.registry().watch(watch.build()).next();
-
-            assertThat(shell.run(LOAD).err()).containsOnlyOnce("of an earlier test");
-
-            assertThat(site.roster("namespace", "list"))
-                    .contains("load-test-of-a-user", "load-test-watched", "load-test-filled", "copied")
-                    .doesNotContain("load-test-left");
         }
     }
 
@@ -129,12 +156,12 @@ class LoadTestCommandTest {
             Map.of(
                             " --subscriptions 6", "--subscriptions: 6 (expected: 0 to 5)",
                             " --clients 0", "--clients: 0",
-                            " --changes 0", "--changes: 0",
-                            " --duration 1s", "--duration: 1 s",
-                            " --max-latency 0s", "--max-latency: 0 ms")
+                            " --changes 4001", "--changes: 4001 (expected: 1 to 4000)",
+                            " --duration 1s", "--duration: 1s",
+                            " --max-latency 0s", "--max-latency: 0s")
                     .forEach((option, error) -> {
                         Result result = shell.run(LOAD + option);
-                        assertThat(result.exitCode()).as(option).isEqualTo(2);
+                        assertThat(result.exitCode()).as(option).isEqualTo(1);
                         assertThat(result.err()).contains(error);
                     });
             String down = "127.0.0.1:" + Ports.free();
