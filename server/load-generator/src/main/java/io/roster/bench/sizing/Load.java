@@ -29,7 +29,7 @@ public record Load(
         return Math.max(clients, services);
     }
 
-    /** The instances of a client. Their addresses are on loopback, so nobody who finds them calls another machine. */
+    /** The instances of a client. They have loopback addresses, so that no call or probe reaches another machine. */
     List<Place> placesOf(int client) {
         return IntStream.iterate(client, number -> number < instances(), number -> number + clients)
                 .mapToObj(number -> new Place(
