@@ -127,7 +127,7 @@ def passed(suite: str, code: str, options: str) -> int:
 
 def status(*suites: str) -> int:
     code, jdk = present_code(), present_jdk()
-    row = "{:11}{:18}{:18}{:>7}  {}"
+    row = "{:15}{:18}{:18}{:>7}  {}"
     print(row.format("SUITE", "LAST PASSED AT", "DATE", "TIME", "NOTES"))
     for suite in suites:
         results = results_of(suite)

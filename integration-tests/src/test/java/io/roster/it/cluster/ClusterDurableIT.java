@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Durable data on three servers as separate processes, of which some are killed. */
-@Tag("cluster")
+@Tag("storage")
 @Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterDurableIT {

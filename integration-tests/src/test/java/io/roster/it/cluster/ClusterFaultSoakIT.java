@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * The long form of {@link ClusterFaultSuiteIT}: all kinds of faults again and again for a number of minutes. It prints
  * one line of figures for each kind.
  */
-@Tag("cluster")
+@Tag("histories")
 @Tag("nightly")
 @EnabledIfSystemProperty(named = "roster.soak.minutes", matches = "\\d+")
 class ClusterFaultSoakIT {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  *
  * This is the short form, which injects each fault once; {@link ClusterFaultSoakIT} is the long form.
  */
-@Tag("cluster")
+@Tag("histories")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterFaultSuiteIT {
 

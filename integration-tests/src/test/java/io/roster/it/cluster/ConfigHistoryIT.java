@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads configurations while others publish and servers are killed. {@link ConfigHistory} checks each read. */
-@Tag("cluster")
+@Tag("histories")
 class ConfigHistoryIT {
 
     private static final long SEED = Seed.VALUE;

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server that is killed at random moments while clients change persistent instances. */
-@Tag("cluster")
+@Tag("storage")
 class DurableIT {
 
     private static final int ROUNDS = Integer.getInteger("roster.durable.rounds", 6);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Cuts the power of all servers while clients write, and checks that each acknowledged change is still there. */
-@Tag("cluster")
+@Tag("storage")
 class PowerFailureIT {
 
     private static final int CONTENT_BYTES = 1 << 20;

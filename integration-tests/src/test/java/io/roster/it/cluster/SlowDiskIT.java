@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Disks that stall where no other member can take over. The fleet test has the stall of one member's disk. */
-@Tag("cluster")
+@Tag("storage")
 @Isolated("a busy machine would stretch the stalls")
 class SlowDiskIT {
 

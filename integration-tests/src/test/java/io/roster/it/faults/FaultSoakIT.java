@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The long form: runs with consecutive seeds for a number of minutes, and prints one line of results. */
-@Tag("limits")
+@Tag("faults")
 @Tag("nightly")
 @EnabledIfSystemProperty(named = "roster.soak.minutes", matches = "\\d+")
 class FaultSoakIT {

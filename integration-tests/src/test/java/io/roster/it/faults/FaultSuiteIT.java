@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The guarantees of a single node under all kinds of faults: the short form. */
-@Tag("limits")
+@Tag("faults")
 @Isolated // Its bounds are times.
 class FaultSuiteIT {
 

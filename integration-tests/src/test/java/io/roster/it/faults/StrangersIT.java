@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * All {@link Strangers} at once, and a server with a heap of 256 MB. It refuses them in terms of their protocols, and ordinary programs
  * notice nothing. It runs for 20 s, or for the minutes of the long fault tests.
  */
-@Tag("limits")
+@Tag("faults")
 @Isolated // It needs all of a small machine.
 class StrangersIT {
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("migration")
 @Tag("nightly")
-@Isolated("as FleetIT")
+@Isolated("as FleetEvents")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 @EnabledIfSystemProperty(
         named = "roster.nacos",

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("migration")
 @Tag("nightly")
-@Isolated("as FleetIT")
+@Isolated("as FleetEvents")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @EnabledIfSystemProperty(
         named = "roster.nacos",

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
  * Prints how long each Nacos gRPC client needs to register again after its connection was reset or lost silently. Those
  * that get the short grace period must stay listed meanwhile. {@code -Droster.tries} repeats both faults.
  */
-@Tag("clients")
+@Tag("reconnects")
 class NacosReturnIT {
 
     private static final JsonMapper JSON = new JsonMapper();

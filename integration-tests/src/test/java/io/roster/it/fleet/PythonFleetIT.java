@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nacos's client for Python needs a {@link TestNetwork}, so it cannot be a part of the {@link Fleet}. */
-@Tag("fleet")
+@Tag("fleet-network")
 class PythonFleetIT {
 
     private final List<Integer> ports = TestCluster.freePorts(Members.SIZE);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A server with a heap of 128 MiB, on which one team takes all that it can get while another one works. */
-@Tag("limits")
+@Tag("memory")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BudgetsIT {
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many clients write and read large contents at once, on all protocols. */
-@Tag("limits")
+@Tag("memory")
 class ConcurrentContentsIT {
 
     private static final int LARGE = 10_000_000;

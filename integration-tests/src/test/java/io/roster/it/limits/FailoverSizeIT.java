@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * One member takes over all clients of the size that {@code limits.md} names. It has the heap that the sizing rule gives,
  * about a fifth of the chart's.
  */
-@Tag("limits")
+@Tag("faults")
 class FailoverSizeIT {
     private static final int CLIENTS = 2_000;
     private static final int SERVICES = 200;

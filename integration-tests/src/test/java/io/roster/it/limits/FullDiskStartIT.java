@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that restarts on a full disk serves what it has, and takes writes again when there is room. */
-@Tag("limits")
+@Tag("faults")
 class FullDiskStartIT {
 
     private static final String KEY = "key: {dataId: 'orders'}";

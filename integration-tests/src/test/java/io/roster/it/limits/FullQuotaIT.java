@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * One user fills its quota on a server with 256 MB, and every reading call of every protocol follows. The calls come
  * from the tables of the server. If a new one fails here for lack of a parameter, add that to {@link Reads}.
  */
-@Tag("limits")
+@Tag("memory")
 class FullQuotaIT {
 
     /** The errors that name a limit of the response. */

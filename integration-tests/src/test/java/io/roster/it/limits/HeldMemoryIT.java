@@ -64,7 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A server with a heap of 256 MB, and two users who make it hold as much as it accepts, in each way that there is. It refuses them,
  * serves everybody else, and starts again with what it has stored.
  */
-@Tag("limits")
+@Tag("memory")
 class HeldMemoryIT {
 
     private static final JsonMapper JSON = new JsonMapper();

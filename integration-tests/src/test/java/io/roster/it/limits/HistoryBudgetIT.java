@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One user imports 2,000 configurations again and again, as Dubbo does with its metadata. {@code
  * -Droster.history.rounds} sets the number of rounds.
  */
-@Tag("limits")
+@Tag("faults")
 class HistoryBudgetIT {
 
     private static final int CONFIGS = 2_000;

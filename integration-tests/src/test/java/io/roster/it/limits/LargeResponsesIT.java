@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Readers of a large configuration get it or a retryable rejection, and a server with 256 MB stays up. Each call and route that
  * returns a small content is tried with a large one.
  */
-@Tag("limits")
+@Tag("memory")
 class LargeResponsesIT {
 
     private static final String SMALL = "a small content";

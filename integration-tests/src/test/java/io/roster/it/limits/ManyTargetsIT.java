@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Prometheus's service discovery with 100,000 targets, on a server with a heap of 256 MB. */
-@Tag("limits")
+@Tag("memory")
 class ManyTargetsIT {
 
     private static final int TARGETS = 100_000;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leader reaches both other members, but these do not reach each other. */
-@Tag("cluster")
+@Tag("histories")
 class BrokenLinkIT {
 
     @Test

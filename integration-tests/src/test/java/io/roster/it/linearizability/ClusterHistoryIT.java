@@ -41,7 +41,7 @@ import org.opentest4j.TestAbortedException;
  *
  * A seed fixes the faults and the calls, but not the order of threads. So a violation may need several runs to return.
  */
-@Tag("cluster")
+@Tag("histories")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterHistoryIT {
 

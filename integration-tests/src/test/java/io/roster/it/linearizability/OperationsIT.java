@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The model of {@code check-history} accepts what a correct cluster may do, and nothing else. */
-@Tag("cluster")
+@Tag("histories")
 class OperationsIT {
 
     @TempDir

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Causes each failure of the disaster recovery page, follows the page, and checks the data on every server. */
-@Tag("cluster")
+@Tag("storage")
 @Execution(ExecutionMode.CONCURRENT)
 class RunbookIT {
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tutorial keeps its promises, with the jars of its project and the real {@code roster} command. */
-@Tag("spring")
+@Tag("refresh")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class TutorialIT {
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Clients of other projects that know all three servers of a cluster, while one server after the other restarts. */
-@Tag("clients")
+@Tag("reconnects")
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterClientsIT {
 

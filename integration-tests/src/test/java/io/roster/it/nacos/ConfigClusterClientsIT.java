@@ -40,7 +40,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * Clients of all kinds share configurations on a cluster that acknowledges a change when all servers have it. The tests
  * use the same clients, because their start takes most of the time.
  */
-@Tag("clients")
+@Tag("reconnects")
 @Execution(ExecutionMode.CONCURRENT)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConfigClusterClientsIT {

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * What Nacos Java consumers get from a server that has restarted without its snapshot. They all send the same request, so a
  * change that helps one kind harms another; see {@code NacosSession.mayKeepEarlierList}.
  */
-@Tag("clients")
+@Tag("reconnects")
 class IncompleteListsIT {
 
     private static final String IP = "127.0.0.7";

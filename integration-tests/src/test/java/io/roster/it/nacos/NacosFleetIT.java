@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Many Nacos clients for Java in one process, whose subscribers must never miss an instance. */
-@Tag("clients")
+@Tag("reconnects")
 @Isolated("42 clients in one JVM must register again within 5 s, of which they wait up to 3 s")
 class NacosFleetIT {
     private static final int MEMBERS = 3;

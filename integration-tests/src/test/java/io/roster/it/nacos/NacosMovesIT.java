@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Nacos clients for Java register, subscribe and listen while they move. The next move would restore what one has lost,
  * so the tests look for losses after each round.
  */
-@Tag("clients")
+@Tag("reconnects")
 @Isolated("a client must handle a response within 300 ms")
 class NacosMovesIT {
     private static final int MEMBERS = 3;

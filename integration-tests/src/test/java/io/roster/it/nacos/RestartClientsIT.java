@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Clients of all kinds share a standalone server that is stopped and started again, and then killed and started again. */
-@Tag("clients")
+@Tag("reconnects")
 @Execution(ExecutionMode.CONCURRENT)
 class RestartClientsIT {
 

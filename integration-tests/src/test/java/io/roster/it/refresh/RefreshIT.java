@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestFactory;
  * The starter's reports are true: after each change, a realistic application is compared with a new start on the same
  * content. The tests of a variant follow each other, and share its processes.
  */
-@Tag("spring")
+@Tag("refresh")
 class RefreshIT {
 
     private static final String VERSIONS = System.getProperty("roster.refresh.versions", "3.5,4.0,4.2");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Rollouts to the tutorial's application, which uses the Spring Boot starter. */
-@Tag("spring")
+@Tag("refresh")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class SpringRolloutIT {
 

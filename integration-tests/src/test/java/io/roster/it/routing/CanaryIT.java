@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two versions of a gRPC service, and consumers that choose between them by metadata. */
-@Tag("server")
+@Tag("routing")
 class CanaryIT {
 
     private static final Map<String, String> V1 = Map.of("version", "v1");

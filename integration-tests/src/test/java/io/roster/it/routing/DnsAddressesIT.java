@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server on a wildcard address responds over UDP from the address that was asked, with either transport of Netty. */
-@Tag("server")
+@Tag("routing")
 class DnsAddressesIT {
 
     private static final int DNS_PORT = 8053;

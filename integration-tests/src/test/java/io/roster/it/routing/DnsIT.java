@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** DNS clients and resolvers of other projects find services. */
-@Tag("server")
+@Tag("routing")
 @Execution(ExecutionMode.CONCURRENT)
 class DnsIT {
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Envoy finds instances through xDS. Its makers publish it in no package registry, so it is given by its path. */
-@Tag("server")
+@Tag("routing")
 @EnabledIfSystemProperty(
         named = "roster.envoy",
         matches = ".+",

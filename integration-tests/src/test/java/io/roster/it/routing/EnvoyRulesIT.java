@@ -48,7 +48,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * Each type of xDS response, in both variants of the protocol, passes the validation that Envoy's API module for Go
  * generates from its rules. So does the configuration in the manual.
  */
-@Tag("server")
+@Tag("routing")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EnvoyRulesIT {
 

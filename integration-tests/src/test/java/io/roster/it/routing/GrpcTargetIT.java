@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stock gRPC channels and servers find each other through the registry. */
-@Tag("server")
+@Tag("routing")
 class GrpcTargetIT {
 
     private static final String TARGET = "roster:///orders";

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** HAProxy finds instances through DNS. One of its three name servers is down. */
-@Tag("server")
+@Tag("routing")
 class HaproxyIT extends HttpBalancerContract {
 
     @Override

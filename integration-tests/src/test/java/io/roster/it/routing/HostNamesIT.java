@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Host names that move, have underscores, or would be sent to a proxy. */
-@Tag("server")
+@Tag("routing")
 class HostNamesIT {
     private static ExternalProgram program;
 

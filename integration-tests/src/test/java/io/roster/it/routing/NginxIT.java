@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real clients in zone a use a server through nginx, which runs in zone b. */
-@Tag("server")
+@Tag("routing")
 class NginxIT {
     private static final Path MODULE = Path.of("/usr/lib/nginx/modules/ngx_stream_module.so");
     private static final String CLIENT = "127.1.0.7";

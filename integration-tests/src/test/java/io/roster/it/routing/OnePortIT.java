@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The main port serves every protocol. */
-@Tag("server")
+@Tag("routing")
 class OnePortIT {
 
     @TempDir

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console, streams and applications behind the manual's proxies. {@code ProxiedCommandsIT} runs all commands. */
-@Tag("server")
+@Tag("routing")
 class ProxiesIT {
 
     private static final ApiToken TOKEN = ApiToken.random();

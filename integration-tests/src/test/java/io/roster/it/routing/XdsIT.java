@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Proxyless gRPC: a stock channel finds the instances of a service with xDS, without any code of Roster. */
-@Tag("server")
+@Tag("routing")
 class XdsIT {
 
     private final List<HealthServer> programs = new ArrayList<>();

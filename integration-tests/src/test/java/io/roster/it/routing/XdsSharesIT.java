@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 
 /** A stock gRPC channel as the load balancer. */
-@Tag("server")
+@Tag("routing")
 class XdsSharesIT extends LoadBalancerContract {
 
     /** The server listens on all addresses. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The SDK on a class path on which some gRPC jars have the oldest supported version, and the others the newest. */
-@Tag("spring")
+@Tag("frameworks")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class MismatchedGrpcIT {
     /** The first mixture fails when a channel is built, and the second on a network thread. */

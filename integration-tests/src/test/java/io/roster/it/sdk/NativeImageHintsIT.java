@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The hints in the SDK's jars name all that a running client looks up through {@link Class}. No native image is built, and
  * the types of parameters are not compared.
  */
-@Tag("spring")
+@Tag("frameworks")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class NativeImageHintsIT {
 

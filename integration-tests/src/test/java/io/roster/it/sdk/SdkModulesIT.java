@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The libraries on the module path. */
-@Tag("spring")
+@Tag("frameworks")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class SdkModulesIT {
 

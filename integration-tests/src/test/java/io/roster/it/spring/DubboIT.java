@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An unmodified Dubbo provider and consumer that find each other through the real server. */
-@Tag("spring")
+@Tag("frameworks")
 public class DubboIT {
 
     private static final String INTERFACE = "providers:io.roster.it.dubbo.Greeter::";

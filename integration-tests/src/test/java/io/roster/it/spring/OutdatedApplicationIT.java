@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A Spring Boot application starts with a canary that is then rolled back. */
-@Tag("spring")
+@Tag("refresh")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class OutdatedApplicationIT {
 

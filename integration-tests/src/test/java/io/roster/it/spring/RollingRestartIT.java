@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * <p>For measurements: {@code -Droster.rounds}, {@code -Droster.wait} for the server's deregistration-wait, and {@code
  * -Droster.delay} for the milliseconds by which lists reach the callers late.
  */
-@Tag("spring")
+@Tag("frameworks")
 class RollingRestartIT {
 
     private static final int ROUNDS = Integer.getInteger("roster.rounds", 2);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unmodified Spring Boot applications with the starter of Spring Cloud Alibaba, against the real server. */
-@Tag("spring")
+@Tag("frameworks")
 @Execution(ExecutionMode.CONCURRENT)
 public class SpringCloudIT {
 

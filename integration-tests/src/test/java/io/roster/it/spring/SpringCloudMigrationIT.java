@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page's snippets give an application the values that a real Config Server gives it. */
-@Tag("spring")
+@Tag("frameworks")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class SpringCloudMigrationIT {
 

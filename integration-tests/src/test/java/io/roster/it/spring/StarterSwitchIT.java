@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same compiled applications run with Spring Cloud Alibaba's starters, and then with Roster's in their place. */
-@Tag("spring")
+@Tag("frameworks")
 @EnabledIfSystemProperty(named = Packages.BUILT, matches = "true")
 class StarterSwitchIT {
 

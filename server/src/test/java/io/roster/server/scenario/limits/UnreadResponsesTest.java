@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client that requests long lists and does not read them. It may use a part of the memory, and others continue. */
-@Tag("limits")
+@Tag("memory")
 class UnreadResponsesTest {
 
     private static final int INSTANCES = 600;

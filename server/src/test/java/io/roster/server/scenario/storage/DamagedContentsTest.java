@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The files in {@code configs} are a cache of the Raft log. */
-@Tag("cluster")
+@Tag("storage")
 class DamagedContentsTest extends Sites {
 
     private static final DurableFiles FILES = new DurableFiles(RatisLog::open, RatisLog::read, RatisLog::lock);

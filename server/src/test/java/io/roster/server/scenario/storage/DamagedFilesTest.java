@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Damages each file of a standalone server that has used every feature and then crashed. The server must serve all
  * data, or name the file and a remedy that brings the data back.
  */
-@Tag("cluster")
+@Tag("storage")
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedFilesTest extends Sites {
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Damages each kind of file of one member in turn, while the others keep the quorum. */
-@Tag("cluster")
+@Tag("storage")
 @Execution(ExecutionMode.CONCURRENT)
 class DamagedMemberTest extends Sites {
 

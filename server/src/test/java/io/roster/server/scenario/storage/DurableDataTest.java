@@ -63,7 +63,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What survives a restart of the server, through the native protocol. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("cluster")
+@Tag("storage")
 @Tag("gate")
 public class DurableDataTest {
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups of running servers, taken with {@code roster download-backup}. */
-@Tag("cluster")
+@Tag("storage")
 class NetworkBackupTest extends Sites {
 
     private Path file() {

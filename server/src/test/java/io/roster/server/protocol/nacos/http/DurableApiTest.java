@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Durable data over the HTTP APIs: what each version accepts survives a restart. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("cluster")
+@Tag("storage")
 class DurableApiTest {
 
     private static final String INSTANCE = "?serviceName=db&ip=10.0.0.1&port=3306&ephemeral=false";

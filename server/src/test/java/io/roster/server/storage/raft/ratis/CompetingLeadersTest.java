@@ -37,7 +37,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * 8 in the paper "In Search of an Understandable Consensus Algorithm" (Ongaro and Ousterhout, 2014): even an entry that
  * most servers have may be replaced later if an earlier leader has written it, so no server may apply it yet.
  */
-@Tag("cluster")
+@Tag("storage")
 @Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class CompetingLeadersTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An election without a pre-vote was forced. A busy machine may cause ordinary ones, which are not counted. */
-@Tag("cluster")
+@Tag("storage")
 class CrashElectionTest {
 
     private static final List<String> FIVE = List.of("a", "b", "c", "d", "e");

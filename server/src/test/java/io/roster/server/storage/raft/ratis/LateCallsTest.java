@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A network has held the calls to a member. It delivers them all at once, after their callers have given up. */
-@Tag("cluster")
+@Tag("storage")
 @Tag("gate")
 class LateCallsTest {
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real log whose files are damaged in every possible place. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("cluster")
+@Tag("storage")
 class LogFilesTest {
 
     @TempDir

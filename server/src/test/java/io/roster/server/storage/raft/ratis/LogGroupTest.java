@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Several servers with one durable log. */
-@Tag("cluster")
+@Tag("storage")
 @Tag("gate")
 @Execution(ExecutionMode.CONCURRENT)
 class LogGroupTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators see when a copy of the durable log does not work. */
-@Tag("cluster")
+@Tag("storage")
 class LogHealthTest {
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers with different durable logs do not mix their data. */
-@Tag("cluster")
+@Tag("storage")
 class LogIdentityTest {
 
     @TempDir

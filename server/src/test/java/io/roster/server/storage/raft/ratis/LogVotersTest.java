@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Four servers: three count for the majority, the fourth one only has a copy. */
-@Tag("cluster")
+@Tag("storage")
 @Tag("gate")
 class LogVotersTest {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose servers are updated one after the other. */
-@Tag("cluster")
+@Tag("storage")
 @Tag("gate")
 class MixedVersionsTest {
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leader changes the voters only if it keeps its quorum. */
-@Tag("cluster")
+@Tag("storage")
 class ReconfigurationTest {
 
     /** Of a follower that asks to join every 3 s: the leader has looked at its members many times in between. */

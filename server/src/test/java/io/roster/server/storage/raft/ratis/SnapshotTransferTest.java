@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The transfer of a snapshot breaks, or the snapshot is damaged. The third member is the one that needs it. */
-@Tag("cluster")
+@Tag("storage")
 @Execution(ExecutionMode.CONCURRENT)
 @SuppressWarnings("NullAway.Init") // Each test calls fallBehind first.
 class SnapshotTransferTest {

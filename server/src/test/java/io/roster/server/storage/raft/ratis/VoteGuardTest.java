@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ratis's write of a vote or of the group fails, or is undone. {@code FullDiskStartIT} has really full disks. */
-@Tag("cluster")
+@Tag("storage")
 @Execution(ExecutionMode.CONCURRENT)
 class VoteGuardTest {
 
