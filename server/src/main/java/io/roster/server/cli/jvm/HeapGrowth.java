@@ -16,6 +16,9 @@ final class HeapGrowth {
     /** About 1,000 connected clients. */
     private static final long LARGE_BYTES = 28L << 20;
 
+    /** The JVM's default until JDK 26. From 27 on it is 0, and the launcher leaves G1 hardly another way to grow. */
+    private static final long SMALL_FREE_PERCENT = 40;
+
     /** Each marking grows the heap to 2.5 times its content, which is then below the 45 % at which G1 marks again. */
     private static final long MAX_FREE_PERCENT = 60;
 
@@ -26,13 +29,11 @@ final class HeapGrowth {
     private static final long MIN_FREE_PERCENT = 25;
 
     private final HotSpotDiagnosticMXBean jvm;
-    private final String usualFreePercent;
     private final boolean isChosenByUser;
 
     /** Must be created before the server changes the free ratios. */
     HeapGrowth(HotSpotDiagnosticMXBean jvm) {
         this.jvm = jvm;
-        this.usualFreePercent = jvm.getVMOption(UnusedHeap.MIN_FREE).getValue();
         this.isChosenByUser = Stream.of(UnusedHeap.MIN_FREE, UnusedHeap.MAX_FREE)
                 .anyMatch(name -> jvm.getVMOption(name).getOrigin() != VMOption.Origin.DEFAULT);
     }
@@ -40,13 +41,14 @@ final class HeapGrowth {
     /** Sets the share of the heap that the next marking leaves free. */
     void adjust() {
         if (!isChosenByUser) {
-            long old = oldBytes();
-            jvm.setVMOption(
-                    UnusedHeap.MIN_FREE, old < LARGE_BYTES ? usualFreePercent : String.valueOf(freePercent(old)));
+            jvm.setVMOption(UnusedHeap.MIN_FREE, String.valueOf(freePercent(oldBytes())));
         }
     }
 
     static long freePercent(long oldBytes) {
+        if (oldBytes < LARGE_BYTES) {
+            return SMALL_FREE_PERCENT;
+        }
         long bounded = 100 * MAX_SPARE_BYTES / (oldBytes + MAX_SPARE_BYTES);
         return Math.max(MIN_FREE_PERCENT, Math.min(MAX_FREE_PERCENT, bounded));
     }
