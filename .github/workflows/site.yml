@@ -18,11 +18,16 @@ jobs:
   build:
     name: Build the manual
     runs-on: ubuntu-24.04
-    timeout-minutes: 10
+    timeout-minutes: 15
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
       - uses: actions/setup-python@v6
         with:
           python-version-file: .python-version

@@ -12,7 +12,10 @@ from sphinx.application import Sphinx
 project = "Roster"
 release = re.findall(r"-Drevision=(\S+)", (Path(__file__).parents[2] / ".mvn/maven.config").read_text("utf-8"))[0]
 
-extensions = ["myst_parser"]
+extensions = ["myst_parser", "sphinx_copybutton"]
+exclude_patterns = ["extra"]
+# In a block with prompts, the button copies only the commands.
+copybutton_prompt_text = "$ "
 myst_heading_anchors = 6
 # It would turn the two hyphens of an option into a dash.
 smartquotes = False
@@ -24,6 +27,7 @@ html_title = f"Roster {release}"
 templates_path = ["templates"]
 html_static_path = ["static"]
 html_css_files = ["roster.css"]
+html_js_files = ["roster.js"]
 html_copy_source = False
 html_show_copyright = False
 html_use_index = False
@@ -41,7 +45,10 @@ def prepare_for_search(_app: Sphinx, name: str, _template: str, context: dict[st
     """Pagefind needs the language of a page, and finds a section only if its heading has the anchor."""
     if name.endswith("-zh"):
         context["language"] = "zh-CN"
-    if "body" in context:
+    if name.startswith("section-"):
+        # It repeats a part of the first page.
+        context["body"] = f'<div data-pagefind-ignore="all">{context["body"]}</div>'
+    elif "body" in context:
         context["body"] = re.sub(r'<section( id="[^"]+")>(\s*(?:<span.*?)?<h\d)', r"<section>\2\1", context["body"])
 
 

@@ -4,9 +4,18 @@ package io.roster.it.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.client.AsyncConfigs;
+import io.roster.client.AsyncServiceRegistry;
+import io.roster.client.Configs;
+import io.roster.client.RosterClient;
+import io.roster.client.RosterClientBuilder;
+import io.roster.client.ServiceRegistry;
+import io.roster.client.View;
 import io.roster.it.fixture.DebianProgram;
 import io.roster.it.fixture.manual.Document;
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,6 +44,8 @@ class SiteIT {
 
     private static final Pattern LINK = Pattern.compile("<(?:a|link|img|script) [^>]*?\\b(?:href|src)=\"([^\":]+)\"");
     private static final Pattern FOREIGN_RESOURCE = Pattern.compile("<(?!a )\\w+ [^>]*?\\b(?:href|src)=\"(\\w+:)?//");
+
+    private static final Pattern DECLARATION = Pattern.compile("(?m)^ *(service|rpc) (\\w+)");
 
     @TempDir
     private static Path directory;
@@ -83,15 +95,69 @@ class SiteIT {
 
     @Test
     void aReaderNavigatesAndSearches() throws Exception {
-        Result result = run(
-                Path.of("."),
+        List<String> command = new ArrayList<>(List.of(
                 "node",
                 "src/test/js/site.mjs",
                 site().toString(),
                 DebianProgram.find("chromium"),
-                "target/site-pictures");
+                "target/site-pictures"));
+        command.addAll(callsWithTheirPages());
+        command.addAll(sdkMethodsWithTheirPages());
+
+        Result result = run(Path.of("."), command.toArray(String[]::new));
 
         assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    private static List<String> callsWithTheirPages() throws IOException {
+        List<String> calls = new ArrayList<>();
+        for (Path file : filesIn(Document.ROOT.resolve("proto/src/main/proto/roster/v1"), ".proto")) {
+            String page = "api-" + file.getFileName().toString().replace(".proto", ".html");
+            String service = "";
+            for (MatchResult found :
+                    DECLARATION.matcher(Files.readString(file)).results().toList()) {
+                if (found.group(1).equals("service")) {
+                    service = found.group(2);
+                } else {
+                    calls.add(qualified(service, found.group(2)) + '=' + page);
+                }
+            }
+        }
+        assertThat(calls).hasSizeGreaterThan(100);
+        return calls;
+    }
+
+    private static List<String> sdkMethodsWithTheirPages() {
+        return Stream.of(
+                        RosterClient.class,
+                        RosterClientBuilder.class,
+                        ServiceRegistry.class,
+                        AsyncServiceRegistry.class,
+                        Configs.class,
+                        AsyncConfigs.class,
+                        View.class)
+                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+                .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
+                .filter(method -> method.getDeclaringClass().isInterface() || !isInherited(method))
+                .map(method -> {
+                    String type = method.getDeclaringClass().getSimpleName();
+                    return qualified(type, method.getName()) + '=' + type + ".html";
+                })
+                .distinct()
+                .toList();
+    }
+
+    /** Javadoc describes such a method on the page of the type that declares it first. */
+    private static boolean isInherited(Method method) {
+        Class<?> type = method.getDeclaringClass();
+        return Stream.concat(Stream.of(type.getInterfaces()), Stream.of(Object.class))
+                .flatMap(parent -> Stream.of(parent.getMethods()))
+                .anyMatch(each -> each.getName().equals(method.getName()));
+    }
+
+    /** A name of one word, such as {@code get}, is on too many pages, so a reader adds its owner. */
+    private static String qualified(String owner, String name) {
+        return name.matches(".+[A-Z].*") ? name : owner + ' ' + name;
     }
 
     @ParameterizedTest
@@ -102,12 +168,26 @@ class SiteIT {
         copy(
                 root,
                 "server/site/pages.py",
+                "server/site/grpc_api.py",
+                "server/site/javadoc.py",
+                "server/site/static/roster.js",
                 "server/site/conf.py",
                 "server/site/templates/search.html",
                 "server/site/static/roster.css");
         Files.createDirectories(root.resolve("server/docs"));
         Map<String, String> pages = Map.of(
-                "README.md", "# Roster\n\n[Figures](integration-tests/BENCHMARKS.md" + suffix + ")\n",
+                "README.md", """
+                        # Roster
+
+                        ```sh
+                        roster server
+                        ```
+
+                        ![Picture](picture.svg)
+
+                        [Figures](integration-tests/BENCHMARKS.md%s)
+                        """.formatted(suffix),
+                "picture.svg", "<svg/>",
                 "server/CHANGELOG.md", "# Changelog\n",
                 "integration-tests/BENCHMARKS.md", "# Benchmarks\n",
                 "server/docs/README.md", """
