@@ -32,7 +32,21 @@ SPDX-License-Identifier: Apache-2.0
     <fileSet>
       <directory>target/archive</directory>
       <outputDirectory>/</outputDirectory>
+      <excludes>
+        <exclude>client-sdk/examples/*/build</exclude>
+        <exclude>client-sdk/examples/*/run</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>target/archive</directory>
+      <outputDirectory>/</outputDirectory>
+      <includes>
+        <include>client-sdk/examples/*/build</include>
+        <include>client-sdk/examples/*/run</include>
+      </includes>
+      <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>

@@ -152,8 +152,10 @@ The archive also gets target/archive, so that the manual can be followed without
     <copy todir="target/archive">
       <fileset dir="target" includes="chart/**"/>
       <fileset dir="archive" includes=".dockerignore"/>
-      <!-- The JUnit extension contains the whole server again. -->
-      <fileset dir="${release}" includes="Dockerfile, entrypoint, maven/**" excludes="**/roster-junit/**"/>
+      <fileset dir="${release}" includes="Dockerfile, entrypoint, maven/**"/>
+      <!-- At the paths of a checkout, so that the manual's commands work in both. -->
+      <fileset dir="../.." includes="client-sdk/target/roster-client-all.jar, client-sdk/examples/**"
+               excludes="client-sdk/examples/*/target/**"/>
     </copy>
     <!-- This Dockerfile is inside the archive. A strict umask may have made the unpacked files private. -->
     <replace file="target/archive/Dockerfile" token="ADD roster-${version}.tar.gz /opt/" failOnNoReplacements="true"

@@ -4,7 +4,7 @@
 # Roster @version@+@commit@ and two services: the shop finds the orders by name. The console is at http://127.0.0.1:8848.
 # Try: docker compose up --scale orders=3
 x-service: &service
-  image: docker.io/library/eclipse-temurin:21-jdk
+  image: docker.io/library/eclipse-temurin:25-jdk
   working_dir: /example
   volumes: [".:/example:ro"]
   environment:

@@ -3,15 +3,20 @@
 
 # Roster @version@+@commit@. In this directory: docker build -t roster:@version@ .
 ARG BASE=docker.io/library/debian:trixie-slim
+FROM $BASE AS archive
+ADD roster-@version@.tar.gz /opt/
+# A server needs none of the libraries for applications.
+RUN rm -rf /opt/roster-@version@/maven /opt/roster-@version@/client-sdk
+
 FROM $BASE
 ENV LANG=C.UTF-8 JAVA_HOME=/opt/java/openjdk
 # Health checks may use curl or wget, and kubectl cp needs tar.
-ARG PACKAGES="openjdk-21-jre-headless ca-certificates curl tar wget"
+ARG PACKAGES="openjdk-25-jre-headless ca-certificates curl tar wget"
 # Java's package links its manual pages into a directory that slim images may lack.
 RUN mkdir -p /usr/share/man/man1 /opt/java && apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends $PACKAGES \
-    && apt-get clean && rm -rf /var/lib/apt/lists/* && ln -s /usr/lib/jvm/java-21-openjdk-* $JAVA_HOME
-ADD roster-@version@.tar.gz /opt/
+    && apt-get clean && rm -rf /var/lib/apt/lists/* && ln -s /usr/lib/jvm/java-25-openjdk-* $JAVA_HOME
+COPY --from=archive /opt/ /opt/
 COPY entrypoint /usr/local/bin/
 # The user owns /data, because a new volume gets its owner from there.
 RUN ln -s roster-@version@ /opt/roster && ln -s /opt/roster/bin/roster /usr/local/bin/ && chmod 755 /usr/local/bin/entrypoint \

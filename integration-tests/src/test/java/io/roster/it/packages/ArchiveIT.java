@@ -13,6 +13,7 @@ import io.roster.it.fixture.DebianProgram;
 import io.roster.it.fixture.ExternalProgram;
 import io.roster.it.fixture.Packages;
 import io.roster.it.fixture.manual.Document;
+import io.roster.it.fixture.manual.Walkthrough;
 import io.roster.it.fixture.server.RosterProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,8 +140,7 @@ class ArchiveIT {
                         "HOME=$PWD; "
                                 + Packages.inInstallGuide("mkdir -p ~/.m2").get(0))
                 .succeeded();
-        Packages.run(home, "diff -r -x roster-junit .m2/repository $RELEASE/maven")
-                .succeeded();
+        Packages.run(home, "diff -r .m2/repository $RELEASE/maven").succeeded();
         Packages.run(home, "tar xf $RELEASE/roster-chart-*.tgz; diff -r chart roster")
                 .succeeded();
         assertThat(home.resolve("Dockerfile")).content().contains("COPY . ").doesNotContain(".tar.gz");
@@ -148,10 +148,24 @@ class ArchiveIT {
                 .contains("*", "!entrypoint")
                 .filteredOn(line -> line.startsWith("!"))
                 .allMatch(line -> Files.exists(home.resolve(line.substring(1))));
-        assertThat(home.resolve("docs/other-languages.md"))
-                .content()
-                .contains("](../proto/roster/v1/")
-                .doesNotContain(".py` in the sources");
+        assertThat(home.resolve("docs/other-languages.md")).content().doesNotContain(".py` in the sources");
+        assertThat(home.resolve("docs/writing-a-client.md")).content().contains("](../proto/roster/v1)");
+        Packages.run(home, "diff -r -x target client-sdk/examples " + Document.ROOT.resolve("client-sdk/examples"))
+                .succeeded();
+        assertThat(List.of("go/build", "go/run", "python/build", "python/run"))
+                .allMatch(script -> Files.isExecutable(home.resolve("client-sdk/examples/" + script)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"java-client.md", "grpc.md"})
+    void theCommandsOfTheJavaPagesWorkInTheArchive(String page) throws Exception {
+        Path home = folder.resolve(HOME);
+        try (Walkthrough reader = new Walkthrough(home)) {
+            for (Document.Block block :
+                    Document.read(home.resolve("docs/" + page)).blocks()) {
+                reader.follow(block);
+            }
+        }
     }
 
     @Test
