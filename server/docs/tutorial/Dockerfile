@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Roster authors
 # SPDX-License-Identifier: Apache-2.0
 
-FROM docker.io/library/eclipse-temurin:21-jre
+FROM docker.io/library/eclipse-temurin:25-jre
 # orders or shop
 ARG APP
 COPY ${APP}/target/${APP}.jar /app.jar

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.roster.it.fixture.Packages;
 import io.roster.it.fixture.Timeouts;
+import io.roster.it.fixture.manual.Document;
 import io.roster.it.fixture.manual.Runbook;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -192,6 +193,27 @@ class ChartIT {
         assertThat(List.of("replicas", "selector", "volumeClaimTemplates", "template/spec/securityContext"))
                 .allSatisfy(
                         field -> assertThat(after.requiredAt("/spec/" + field)).isEqualTo(before.at("/spec/" + field)));
+    }
+
+    /** OpenShift admits only the IDs of the namespace's own range, and fills in those that a pod leaves open. */
+    @Test
+    void theManualsLineForOpenShiftLeavesAllIdsOpenAlsoAfterAnUpgrade() throws Exception {
+        String line = Document.read(Document.MANUAL.resolve("kubernetes.md")).lines().stream()
+                .filter(each -> each.startsWith("--set podSecurityContext"))
+                .findFirst()
+                .orElseThrow();
+        Release release = Release.in(plane, "baseline");
+
+        for (String options : List.of(line, "--reuse-values --set podLabels.upgraded=yes")) {
+            release.apply(ChartVersion.CURRENT, options).succeeded();
+
+            JsonNode pod = release.get("statefulsets/roster").requiredAt("/spec/template/spec");
+            assertThat(List.of("runAsUser", "runAsGroup", "fsGroup"))
+                    .allSatisfy(id -> assertThat(pod.findValues(id)).as(id).isEmpty());
+            assertHas(
+                    pod.required("securityContext"),
+                    "{fsGroupChangePolicy: 'OnRootMismatch', seccompProfile: {type: 'RuntimeDefault'}}");
+        }
     }
 
     @Test

@@ -5,9 +5,12 @@ package io.roster.server.cli;
 import static io.roster.server.cli.Reference.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.roster.server.cli.command.ClientCommands;
 import io.roster.server.cli.command.Examples;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +24,6 @@ import picocli.CommandLine.Model.OptionSpec;
 final class CommandsPage {
 
     private static final String HEADER = "| argument | meaning |\n|---|---|\n";
-
-    /** These share one table, and have no section of their own. */
-    private static final List<String> IN_TABLE = List.of("server", "logout", "completion", "version", "help");
 
     private CommandsPage() {}
 
@@ -42,11 +42,9 @@ final class CommandsPage {
         String page = """
         # Commands
 
-        This page lists every `roster` command with its options and examples. `roster help` describes each command in one
-        line, and `roster help COMMAND` prints its section. If you are new to Roster, begin with
+        This page lists every `roster` command with its options and examples. `roster help` lists them by
+        subject, and `roster help COMMAND` describes one. If you are new to Roster, begin with
         [First steps](getting-started.md). For scripts, see also the [exit codes](exit-codes.md).
-
-        %s
 
         ## Shared options
 
@@ -57,9 +55,6 @@ final class CommandsPage {
 
         %s
         %s
-
-        If you give an option that has no effect, such as `--weight` with `override --remove`, the command still runs, and
-        prints a warning on standard error.
 
         ## Namespaces
 
@@ -73,21 +68,6 @@ final class CommandsPage {
 
         `-A` covers all namespaces even if `ROSTER_NAMESPACE` is set. It cannot be combined with `-n`, and a command about one
         item rejects it.
-
-        If a service, configuration or instance is not found, the error says where it does exist. It names only namespaces that
-        you may read:
-
-        ```text
-        roster: Service orders was not found in namespace public. It exists in prod and staging; choose one with -n.
-        ```
-
-        ## Older servers
-
-        The commands need a server of Roster 0.9 or newer. An older one would ignore options such as `--dry-run`, so a
-        command exits with 1 before it sends them. Use the `roster` command of that server's own release instead.
-
-        A server of 0.9 empties the fields that `user set` and `namespace create` omit. If that would lose a value, the command
-        exits with 1 and changes nothing.
 
         ## Output for scripts
 
@@ -120,8 +100,6 @@ final class CommandsPage {
           `01/Mar/2026:14:03:12 +0100`, or Unix seconds or milliseconds. A time without an offset is local time. You can also
           give a date, or an age such as `2h` for two hours ago. `--since` and `--at` warn you if the time is in the future.
         - Write an address as `HOST:PORT` or as a URL. Put an IPv6 address in brackets: `[2001:db8::7]:8080`.
-        - If the locale cannot decode an argument, as with Chinese text under `LC_ALL=C`, Roster reads it as UTF-8. If that
-          fails too, it rejects the argument.
 
         ## Client commands
         %s
@@ -134,17 +112,11 @@ final class CommandsPage {
         | `roster completion [SHELL]` | Prints the completion script for bash (default), zsh or fish. |
         | `roster version` | Prints the version. |
         | `roster help [COMMAND]` | Lists the commands, or describes one. |
-
-        %s%s""".formatted(
-                        index(),
+        %s""".formatted(
                         HEADER + String.join("", shared),
                         HEADER + String.join("", scope),
                         wrapped(variables),
                         sections(clientCommands().stream(), described),
-                        examples(IN_TABLE.stream()
-                                        .flatMap(name -> Examples.of(name).stream())
-                                        .toList())
-                                .stripLeading(),
                         sections(
                                 Stream.of(List.of(DemoCommand.spec()), DataCommands.specs(), CredentialCommands.specs())
                                         .flatMap(List::stream),
@@ -169,30 +141,18 @@ final class CommandsPage {
                 .toList();
     }
 
-    /** Links each command, in the groups of {@code roster help}. */
-    private static String index() {
-        return Stream.of(Help.overview().split("\n\n"))
-                .map(group -> group.lines().toList())
-                .filter(lines -> lines.size() > 1)
-                .filter(lines -> !List.of("Common options:", "Aliases:").contains(lines.get(0)))
-                .map(lines -> lines.stream()
-                        .skip(1)
-                        .map(line -> link(line.strip().split(" {2}", 2)[0]))
-                        .collect(Collectors.joining(", ", "- **" + lines.get(0) + "** ", "")))
-                .map(item -> item.replaceAll("(.{1,117})(?:(,) |$)", "$1$2\n  ").strip())
-                .collect(Collectors.joining("\n"));
-    }
-
     private static String link(String command) {
-        return "[%s](#%s)"
-                .formatted(command, IN_TABLE.contains(command) ? "local-commands" : command.replace(' ', '-'));
+        return "[%s](#%s)".formatted(command, command.replace(' ', '-'));
     }
 
     private static String sections(Stream<CommandSpec> commands, List<String> described) {
-        return commands.map(spec -> section(spec, described)).collect(Collectors.joining());
+        Map<String, String> firstCommandByRow = new HashMap<>();
+        StringBuilder sections = new StringBuilder();
+        commands.forEachOrdered(spec -> sections.append(section(spec, described, firstCommandByRow)));
+        return sections.toString();
     }
 
-    private static String section(CommandSpec spec, List<String> described) {
+    private static String section(CommandSpec spec, List<String> described, Map<String, String> firstCommandByRow) {
         StringBuilder text = new StringBuilder("`roster " + spec.name());
         spec.positionalParameters()
                 .forEach(each ->
@@ -202,14 +162,35 @@ final class CommandsPage {
                 .forEach(each -> text.append(" [" + each + ']'));
         text.append("`: ").append(String.join(" ", spec.usageMessage().description()));
         Stream.of(spec.aliases()).forEach(alias -> text.append(" Alias: `" + alias + "`."));
-        String rows = String.join("", rows(spec.positionalParameters(), described))
-                + String.join("", rows(spec.options(), described));
+        StringBuilder table = new StringBuilder();
+        Map<String, List<String>> repeated = new LinkedHashMap<>();
+        for (String row :
+                Iterables.concat(rows(spec.positionalParameters(), described), rows(spec.options(), described))) {
+            String first = firstCommandByRow.putIfAbsent(row, spec.name());
+            if (first == null) {
+                table.append(row);
+            } else {
+                repeated.computeIfAbsent(first, any -> new ArrayList<>()).add(row.split("`", 3)[1]);
+            }
+        }
         return "\n### " + spec.name() + "\n\n" + wrapped(withCode(text.toString())) + '\n'
-                + (rows.isEmpty() ? "" : '\n' + HEADER + rows) + examples(Examples.of(spec.name()));
+                + (table.isEmpty() ? "" : '\n' + HEADER + table) + references(repeated)
+                + examples(Examples.of(spec.name()));
     }
 
+    /** Names the arguments that earlier commands have described. */
+    private static String references(Map<String, List<String>> argumentsByCommand) {
+        StringBuilder lines = new StringBuilder();
+        argumentsByCommand.forEach((command, arguments) -> lines.append('\n')
+                .append(wrapped("As in " + link(command) + ": `" + String.join("`, `", arguments) + "`."))
+                .append('\n'));
+        return lines.toString();
+    }
+
+    /** The comment of a command's only example would repeat its description. */
     private static String examples(List<Examples.Example> examples) {
-        return "\n```shell\n" + Examples.script(examples) + "```\n";
+        String script = Examples.script(examples);
+        return "\n```shell\n" + (examples.size() == 1 ? script.replaceFirst("#.*\n", "") : script) + "```\n";
     }
 
     private static List<String> rows(List<? extends ArgSpec> arguments, List<String> described) {

@@ -3,16 +3,9 @@
 package io.roster.server.cli;
 
 import static io.roster.server.cli.Reference.constant;
-import static io.roster.server.cli.Reference.row;
 
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import picocli.CommandLine.Model.CommandSpec;
-
-/** Generates {@code exit-codes.md} from the constants and the help texts. */
+/** Generates {@code exit-codes.md} from the constants. */
 final class ExitCodesPage {
-
-    private static final Pattern EXIT = Pattern.compile("Exits with (\\d+) if ([^.]*)");
 
     private ExitCodesPage() {}
 
@@ -22,18 +15,6 @@ final class ExitCodesPage {
 
         Use the exit code to decide what a script or a supervisor does next. Exit codes are stable across releases, while the
         wording of messages may change. Errors and warnings go to standard error, and a warning never changes the exit code.
-
-        For example, this step of a pipeline distinguishes a difference from a failure:
-
-        ```shell
-        status=0
-        roster config apply config/prod -n prod --dry-run || status=$?
-        case $status in
-          0) echo "prod matches the files" ;;
-          3) echo "prod differs from the files" ;;
-          *) exit "$status" ;;
-        esac
-        ```
 
         ## Commands
 
@@ -45,17 +26,12 @@ final class ExitCodesPage {
         | %s | The command worked and found something that needs attention. |
         | %s | A measurement was inconclusive. |
 
-        These [commands](commands.md) report their result in the exit code:
+        The description of each [command](commands.md) says when it exits with 3 or 4.
 
-        | command | code | if |
-        |---|---|---|
-        %s
         If a cluster member does not respond, `why`, `callers`, `unused`, `addresses` and `versions` print what the other
         members know, and exit with 1. Run the command again when all members are up.
 
-        If a member that may still serve clients has not confirmed a revocation, `user revoke`, `user delete`, `token delete`,
-        `logout` and a `user set` that replaces a password exit with 1. The [revocation is stored](leaked-credentials.md)
-        nevertheless. If `logout` cannot end its login, it says that the token remains valid, and exits with 0.
+        If `logout` cannot end its login, it says that the token remains valid, and exits with 0.
 
         ## Server
 
@@ -72,28 +48,9 @@ final class ExitCodesPage {
                         constant("cli.Main", "EXIT_INVALID"),
                         constant("cli.command.common.CommandException", "EXIT_FOUND"),
                         constant("cli.command.common.CommandException", "EXIT_INCONCLUSIVE"),
-                        results(),
                         constant("cli.Main", "EXIT_FAILED"),
                         constant("cli.Main", "EXIT_INVALID"),
                         constant("cli.jvm.OutOfMemoryExit", "EXIT_CODE"),
                         constant("cli.Main", "EXIT_STOPPED"));
-    }
-
-    private static String results() {
-        StringBuilder rows = new StringBuilder();
-        for (CommandSpec spec : CommandsPage.clientCommands()) {
-            rows.append(result(spec.name(), spec.usageMessage().description()));
-            spec.options()
-                    .forEach(option ->
-                            rows.append(result(spec.name() + ' ' + option.longestName(), option.description())));
-        }
-        return rows.toString();
-    }
-
-    private static String result(String command, String[] help) {
-        return EXIT.matcher(String.join(" ", help))
-                .results()
-                .map(found -> row('`' + command + '`', found.group(1), found.group(2)))
-                .collect(Collectors.joining());
     }
 }

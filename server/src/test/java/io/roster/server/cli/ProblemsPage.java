@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,8 +26,7 @@ final class ProblemsPage {
         String proto = Files.readString(PROTO).split("message MemberProblem ", -1)[1];
         String rows = Stream.of(Kind.values())
                 .sorted(Comparator.comparing(Kind::label))
-                .map(kind ->
-                        row('`' + kind.label() + '`', definition(kind, proto), sentence(kind.remedy()), guide(kind)))
+                .map(kind -> row('`' + kind.label() + '`', definition(kind, proto), guide(kind)))
                 .collect(Collectors.joining());
         return """
         # Server problems
@@ -36,8 +34,8 @@ final class ProblemsPage {
         When an alert fires for the metric `roster_problem`, look up its label `kind` here. Then run `roster status`, which
         prints the cause and the remedy for your case. To set up the alerts, see [Monitor Roster](monitoring.md#problems).
 
-        | Kind | Meaning | Usual remedy for the server | See |
-        |---|---|---|---|
+        | Kind | Meaning | See |
+        |---|---|---|
         %s""".formatted(rows);
     }
 
@@ -46,10 +44,6 @@ final class ProblemsPage {
                 Pattern.compile("((?: *// .*\n)+) *KIND_" + kind.name() + " =").matcher(proto);
         assertThat(comment.find()).as("%s needs a comment in %s", kind, PROTO).isTrue();
         return comment.group(1).replaceAll("\\s*// ", " ").strip();
-    }
-
-    private static String sentence(String remedy) {
-        return remedy.substring(0, 1).toUpperCase(Locale.ROOT) + remedy.substring(1) + '.';
     }
 
     private static String guide(Kind kind) {

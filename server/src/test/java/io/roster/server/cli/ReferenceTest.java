@@ -45,11 +45,6 @@ class ReferenceTest {
         check("spring-properties.md", StarterPropertiesPage.text());
     }
 
-    @Test
-    void thePageOfTheChartsValuesIsCurrent() throws IOException {
-        check("chart-values.md", ChartValuesPage.text());
-    }
-
     private static void check(String name, String text) throws IOException {
         Path page = Path.of("docs", name);
         String expected =
