@@ -14,11 +14,15 @@ final class ReadSize extends DefaultMaxMessagesRecvByteBufAllocator {
 
     private int next = 2 * LEAST;
 
+    ReadSize() {
+        // As on the gRPC port. With one read in each turn of a busy loop, a body of 100 KB would need 25 turns.
+        // The reads end as soon as a request has to wait.
+        maxMessagesPerRead(16);
+    }
+
     /** HTTP/2 has a flow control of its own. */
     void useHttp2() {
         most = 64 << 10;
-        // As on the gRPC port.
-        maxMessagesPerRead(16);
     }
 
     @Override
