@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The sizing rule of {@code limits.md} agrees with the live heap of a server within a quarter. */
-@Tag("memory")
+@Tag("faults")
 class SizingIT {
 
     @AutoClose

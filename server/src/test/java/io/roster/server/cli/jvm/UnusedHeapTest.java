@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("memory")
+@Tag("faults")
 class UnusedHeapTest {
 
     private static final String WORKING = "the work is steady";
