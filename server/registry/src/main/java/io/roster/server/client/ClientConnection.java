@@ -8,6 +8,10 @@ public interface ClientConnection {
     /** Stands for a connection of which nothing is known. */
     ClientConnection UNKNOWN = new ClientConnection() {};
 
+    default boolean isOpen() {
+        return true;
+    }
+
     /** How long ago something last arrived on it, including the response to a ping. */
     default long silentMs() {
         return 0;

@@ -144,6 +144,11 @@ public final class GrpcConnection extends ChannelInboundHandlerAdapter implement
     }
 
     @Override
+    public boolean isOpen() {
+        return channel == null || channel.isOpen();
+    }
+
+    @Override
     public long silentMs() {
         return channel == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - readNs);
     }

@@ -15,10 +15,14 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.roster.proto.v1.AuthGrpc;
 import io.roster.proto.v1.ChangePasswordRequest;
 import io.roster.proto.v1.ConfigEvent;
+import io.roster.proto.v1.ConfigGrpc;
 import io.roster.proto.v1.CreateTokenRequest;
 import io.roster.proto.v1.DeleteTokenRequest;
 import io.roster.proto.v1.DeleteUserRequest;
@@ -28,7 +32,9 @@ import io.roster.proto.v1.LoginRequest;
 import io.roster.proto.v1.SealRequest;
 import io.roster.proto.v1.SecretsGrpc;
 import io.roster.proto.v1.SetUserRequest;
+import io.roster.proto.v1.WatchConfigsRequest;
 import io.roster.server.config.secret.SecretKeys;
+import io.roster.server.fixture.BearerToken;
 import io.roster.server.fixture.TestCertificates;
 import io.roster.server.fixture.client.AllStreams;
 import io.roster.server.fixture.client.ReceivedStream;
@@ -265,6 +271,40 @@ class OldCredentialsTest extends Sites {
 
         streams.nacos.sending(renewed);
         assertThat(streams.readWithNacos(AllStreams.SECRET)).contains("second-secret");
+    }
+
+    @Test
+    void aWatchThatEndedForItsLoginIsNoListenerOnceItsConnectionIsClosed() throws Exception {
+        ManagedChannel connection = NettyChannelBuilder.forAddress(
+                        "127.0.0.1", site.server().grpcPort())
+                .sslContext(GrpcSslContexts.forClient()
+                        .trustManager(folder.resolve("ca.pem").toFile())
+                        .build())
+                .build();
+        try {
+            ReceivedStream<ConfigEvent> watch = new ReceivedStream<>();
+            WatchConfigsRequest.Builder request =
+                    WatchConfigsRequest.newBuilder().setDecrypt(true);
+            request.putLabels("app", "stopping").addSelectorsBuilder().setDataId(AllStreams.SECRET);
+            ConfigGrpc.newStub(BearerToken.showing("Bearer " + logIn("ann", "secret"), connection))
+                    .watch(request.build(), watch);
+            watch.until(ConfigEvent::hasConfig);
+            AuthGrpc.newBlockingStub(site.configs().getChannel())
+                    .changePassword(ChangePasswordRequest.newBuilder()
+                            .setUser("ann")
+                            .setOldPassword("secret")
+                            .setNewPassword("other")
+                            .build());
+
+            publishSecret("second-secret");
+
+            assertThat(watch.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(asOperator("config", "listeners", AllStreams.SECRET)).contains("stopping");
+        } finally {
+            connection.shutdownNow();
+        }
+        Site.eventually(() ->
+                assertThat(asOperator("config", "listeners", AllStreams.SECRET)).doesNotContain("stopping"));
     }
 
     @Test

@@ -469,7 +469,7 @@ final class ConfigWatchStream extends StreamCall<WatchConfigsRequest>
         } else if (!hasEnded()) {
             secrets.failed().add(key);
             isStillListed = true;
-            parts.withheld().add(key, listener, memory, peer().address(), loop());
+            parts.withheld().add(key, listener, memory, out().connection(), peer().address(), loop());
             refuse(RegistryException.unavailable(ErrorText.LOGIN_OUTDATED.of()));
         }
     }

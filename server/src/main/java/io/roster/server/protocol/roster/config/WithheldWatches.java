@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.roster.server.protocol.roster.config;
 
+import io.roster.server.client.ClientConnection;
 import io.roster.server.client.ClientHosts;
 import io.roster.server.config.ConfigClient;
 import io.roster.server.config.ConfigKey;
@@ -18,13 +19,13 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The watches that were ended because a secret needs a new login. A client that cannot log in keeps running with the old
- * secret, so it stays a listener: until it watches again, or its connection's session ends. Thread: any.
+ * secret, so it stays a listener: until it watches again, or its session or its connection ends. Thread: any.
  */
 public final class WithheldWatches {
 
     private static final long CHECK_MS = 1_000;
 
-    /** For a client without a session on this server, because the server cannot see it stop. */
+    /** For a client without a session on this server, because its connection may be a proxy's, and outlive it. */
     private static final long SHOWN_MS = TimeUnit.MINUTES.toMillis(10);
 
     private final ListeningClients clients;
@@ -78,9 +79,15 @@ public final class WithheldWatches {
     /**
      * Takes the place of a watch that is about to end. Called on its loop.
      *
-     * @param address that of its connection
+     * @param address that of the connection
      */
-    void add(ConfigKey key, WatchListener listener, Budget.Reservation memory, String address, EventLoop loop) {
+    void add(
+            ConfigKey key,
+            WatchListener listener,
+            Budget.Reservation memory,
+            ClientConnection connection,
+            String address,
+            EventLoop loop) {
         Name name = new Name(listener.client(), address, key);
         Ended ended = new Ended(listener, memory);
         clients.add(key, ended, "");
@@ -90,7 +97,9 @@ public final class WithheldWatches {
         }
         long untilMs = loop.nowMs() + SHOWN_MS;
         keepWhile(
-                streams.hasSession(address) ? () -> streams.hasSession(address) : () -> loop.nowMs() < untilMs,
+                streams.hasSession(address)
+                        ? () -> streams.hasSession(address)
+                        : () -> connection.isOpen() && loop.nowMs() < untilMs,
                 name,
                 ended,
                 loop);
