@@ -33,7 +33,7 @@ func NewClient(app string, servers []string, user, password string) *Client {
 	return &Client{app, rand.Text(), servers, &pb.LoginRequest{User: user, Password: password}}
 }
 
-// keepConnected runs the work at one server after the other. It returns only if the credentials are wrong.
+// keepConnected runs the work at one server after the other. It ends when the work does, or if the credentials are wrong.
 func (c *Client) keepConnected(work func(context.Context, *connection) error) error {
 	pause, hasLoggedIn := time.Duration(0), false
 	for attempt := 0; ; attempt++ {
@@ -54,7 +54,7 @@ func (c *Client) keepConnected(work func(context.Context, *connection) error) er
 		}
 		// This cancels the stream, so the instances stay for the grace period.
 		channel.Close()
-		if status.Code(err) == codes.Unauthenticated && !hasLoggedIn {
+		if err == nil || status.Code(err) == codes.Unauthenticated && !hasLoggedIn {
 			return err
 		}
 		log.Printf("%s: %v", server, err)

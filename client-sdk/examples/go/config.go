@@ -45,7 +45,8 @@ func (w *ConfigWatch) Leave() error {
 func (w *ConfigWatch) watch(ctx context.Context, to *connection) error {
 	request := &pb.WatchConfigsRequest{
 		Selectors: []*pb.ConfigSelector{{DataId: w.DataID}}, WatchId: rand.Uint64(), ResyncRevision: new(w.revision),
-		Labels: map[string]string{"app": w.Client.app}, Process: w.Client.process, Decrypt: true,
+		Labels: map[string]string{"app": w.Client.app}, Process: w.Client.process,
+		Decrypt: true, HandlesOutdatedLogin: true,
 	}
 	events, err := pb.NewConfigClient(to).Watch(ctx, request)
 	for isMissing := false; err == nil; {
@@ -55,6 +56,8 @@ func (w *ConfigWatch) watch(ctx context.Context, to *connection) error {
 		}
 		isMissing = (isMissing || event.Resync) && event.Config == nil && event.Failure == nil
 		switch {
+		case event.Failure.GetLoginOutdated():
+			err = errors.New(event.Failure.Reason)
 		case event.Failure != nil:
 			log.Printf("cannot read %s: %s", w.DataID, event.Failure.Reason)
 		case event.Config != nil:
@@ -64,6 +67,9 @@ func (w *ConfigWatch) watch(ctx context.Context, to *connection) error {
 			err = w.onVersion(to, request, &pb.Configuration{Removed: true})
 		}
 	}
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	w.report = nil
 	return err
 }
 

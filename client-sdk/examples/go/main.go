@@ -7,6 +7,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -40,15 +41,21 @@ func main() {
 	instance := &pb.Instance{Ip: "127.0.0.1", Port: int32(listener.Addr().(*net.TCPAddr).Port)}
 	registry := NewRegistry(client, "greeter", instance, "greeter")
 	watch := &ConfigWatch{Client: client, DataID: "greeting.txt", Apply: configure}
-	go func() { log.Fatal("cannot log in: ", registry.Run()) }()
-	go func() { log.Fatal("cannot log in: ", watch.Run()) }()
+	go runOrExit(registry.Run)
+	go runOrExit(watch.Run)
 	go callSteadily(registry.Lists["greeter"])
 
 	<-stop.Done()
 	err = registry.Deregister()
 	time.Sleep(time.Second) // A consumer may have chosen this instance just before.
-	if cmp.Or(err, watch.Leave()) != nil {
-		log.Print("stopping without a server's confirmation")
+	if err = errors.Join(err, registry.Close(), watch.Leave()); err != nil {
+		log.Print("the shutdown is incomplete: ", err)
+	}
+}
+
+func runOrExit(run func() error) {
+	if err := run(); err != nil {
+		log.Fatal("cannot log in: ", err)
 	}
 }
 

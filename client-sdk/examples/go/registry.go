@@ -30,17 +30,18 @@ type Registry struct {
 	service      *pb.ServiceRef
 	instance     *pb.Instance
 	deregistered chan struct{}
+	closed       chan struct{}
 
-	mutex                   sync.Mutex // guards the following fields, and sending
-	stream                  pb.Registry_ConnectClient
-	session                 []byte
-	subscriptions           uint64
-	isRegistered, isLeaving bool
+	mutex                              sync.Mutex // guards the following fields, and sending
+	stream                             pb.Registry_ConnectClient
+	session                            []byte
+	subscriptions                      uint64
+	isRegistered, isLeaving, isClosing bool
 }
 
 func NewRegistry(client *Client, service string, instance *pb.Instance, calledServices ...string) *Registry {
 	r := &Registry{client: client, service: &pb.ServiceRef{Name: service}, instance: instance}
-	r.Lists, r.deregistered = map[string]*InstanceList{}, make(chan struct{}, 1)
+	r.Lists, r.deregistered, r.closed = map[string]*InstanceList{}, make(chan struct{}, 1), make(chan struct{})
 	for _, name := range calledServices {
 		r.Lists[name] = &InstanceList{}
 	}
@@ -48,6 +49,7 @@ func NewRegistry(client *Client, service string, instance *pb.Instance, calledSe
 }
 
 func (r *Registry) Run() error {
+	defer close(r.closed)
 	return r.client.keepConnected(r.connect)
 }
 
@@ -59,11 +61,28 @@ func (r *Registry) Deregister() error {
 		r.sendRegistration()
 	}
 	r.mutex.Unlock()
+	return await(r.deregistered, "the deregistration")
+}
+
+// Close ends the stream normally, so that no provider waits for this subscriber to return.
+func (r *Registry) Close() error {
+	r.mutex.Lock()
+	r.isClosing = true
+	stream := r.stream
+	r.mutex.Unlock()
+	if stream == nil {
+		return nil
+	}
+	stream.CloseSend()
+	return await(r.closed, "the end of the stream")
+}
+
+func await(done chan struct{}, what string) error {
 	select {
-	case <-r.deregistered:
+	case <-done:
 		return nil
 	case <-time.After(timeout):
-		return errors.New("no server has confirmed the deregistration")
+		return errors.New("no server has confirmed " + what)
 	}
 }
 
@@ -85,14 +104,27 @@ func (r *Registry) connect(ctx context.Context, to *connection) error {
 		}
 		if err != nil {
 			time.Sleep(time.Duration(message.GetReply().GetRetryAfterMs()) * time.Millisecond)
-			return err
+			return r.onEnd(err)
 		}
 	}
+}
+
+func (r *Registry) onEnd(err error) error {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.stream = nil
+	if r.isClosing {
+		return nil
+	}
+	return err
 }
 
 func (r *Registry) onMessage(stream pb.Registry_ConnectClient, message *pb.ServerMessage, parts map[string]*pb.Snapshot) error {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
+	if r.isClosing {
+		return nil
+	}
 	switch body := message.Body.(type) {
 	case *pb.ServerMessage_Welcome:
 		log.Print("connected as ", body.Welcome.ClientId)

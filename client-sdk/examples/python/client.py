@@ -19,6 +19,7 @@ log = logging.getLogger("roster")
 
 TIMEOUT_S = 10
 CHANNEL_OPTIONS = [
+    ("grpc.min_reconnect_backoff_ms", 3_000),  # This is the timeout for connecting.
     ("grpc.keepalive_time_ms", 5_000),
     ("grpc.keepalive_timeout_ms", 5_000),
     ("grpc.http2.ping_timeout_ms", 5_000),
@@ -61,7 +62,6 @@ class Client:
         for server in itertools.cycle(self._servers):
             start = time.monotonic()
             try:
-                # Closing the channel cancels its stream, so the instances stay for the grace period.
                 async with grpc.aio.insecure_channel(server, CHANNEL_OPTIONS) as channel:
                     connection = Connection(channel, self._login)
                     await connection.metadata()
@@ -84,14 +84,15 @@ class Registry:
         self.lists = {name: InstanceList() for name in called_services}
         self._client, self._service, self._instance = client, pb.ServiceRef(name=service), instance
         self._session = b""
-        self._is_registered = self._is_leaving = False
-        self._deregistered = asyncio.Event()
-        self._outbox: asyncio.Queue[pb.ClientMessage] = asyncio.Queue()
+        self._is_registered = self._is_leaving = self._is_closing = False
+        self._deregistered, self._closed = asyncio.Event(), asyncio.Event()
+        self._outbox: asyncio.Queue[pb.ClientMessage | None] = asyncio.Queue()
         self._pending: dict[int, pb.ClientMessage] = {}
         self._ids = itertools.count(1)
 
     async def run(self) -> None:
         await self._client.keep_connected(self._stream)
+        self._closed.set()
 
     async def deregister(self) -> None:
         """Returns when the subscribers have the new list."""
@@ -99,8 +100,16 @@ class Registry:
         self._send_registration()
         await self._deregistered.wait()
 
+    async def close(self) -> None:
+        """Ends the stream normally, so that no provider waits for this subscriber to return."""
+        self._is_closing = True
+        self._outbox.put_nowait(None)
+        await self._closed.wait()
+
     async def _stream(self, connection: Connection) -> None:
         metadata = await connection.metadata()
+        if self._is_closing:
+            return
         self._outbox, self._pending = asyncio.Queue(), {}
         hello = pb.Hello(client_kind=pb.CLIENT_KIND_CONNECTION, grace_period_ms=5_000, sends_receipts=True)
         hello.app, hello.process = self._client.app, self._client.process
@@ -108,23 +117,31 @@ class Registry:
         self._send(hello=hello)
         stream = registry_pb2_grpc.RegistryStub(connection.channel).Connect(drain(self._outbox), metadata=metadata)
         parts: dict[str, pb.Snapshot] = {}
-        async for message in stream:
-            match message.WhichOneof("body"):
-                case "welcome":
-                    self._on_welcome(message.welcome)
-                case "reply":
-                    await self._on_reply(message.reply)
-                case "snapshot":
-                    self._on_snapshot(message.snapshot, parts)
-                case "diff" if not self.lists[message.diff.service.name].apply(message.diff):
+        try:
+            async for message in stream:
+                await self._on_message(message, parts)
+        finally:
+            stream.cancel()  # The instances stay for the grace period.
+            self._outbox.put_nowait(None)
+        if not self._is_closing:
+            raise ConnectionError("the server has ended the stream")
+
+    async def _on_message(self, message: pb.ServerMessage, parts: dict[str, pb.Snapshot]) -> None:
+        match message.WhichOneof("body"):
+            case "welcome":
+                self._on_welcome(message.welcome)
+            case "reply":
+                await self._on_reply(message.reply)
+            case "snapshot":
+                self._on_snapshot(message.snapshot, parts)
+            case "diff":
+                if not self.lists[message.diff.service.name].apply(message.diff):
                     log.warning("a diff does not fit the list of %s", message.diff.service.name)
                     self._send(subscribe=pb.Subscribe(service=message.diff.service))
-                case "receipt_request":
-                    receipt = pb.Receipt(number=message.receipt_request.number)
-                    self._outbox.put_nowait(pb.ClientMessage(receipt=receipt))
-                case "go_away":
-                    raise ConnectionError(message.go_away.message)
-        raise ConnectionError("the server has ended the stream")
+            case "receipt_request":
+                self._outbox.put_nowait(pb.ClientMessage(receipt=pb.Receipt(number=message.receipt_request.number)))
+            case "go_away":
+                raise ConnectionError(message.go_away.message)
 
     def _on_welcome(self, welcome: pb.Welcome) -> None:
         log.info("connected as %s", welcome.client_id)
@@ -169,9 +186,9 @@ class Registry:
         self._outbox.put_nowait(message)
 
 
-async def drain(outbox: asyncio.Queue[pb.ClientMessage]) -> AsyncIterator[pb.ClientMessage]:
-    while True:
-        yield await outbox.get()
+async def drain(outbox: asyncio.Queue[pb.ClientMessage | None]) -> AsyncIterator[pb.ClientMessage]:
+    while (message := await outbox.get()) is not None:
+        yield message
 
 
 class ConfigWatch:
@@ -202,6 +219,7 @@ class ConfigWatch:
             selectors=[config_pb2.ConfigSelector(data_id=self._key.data_id)],
             watch_id=self._report.watch_id,
             resync_revision=self._revision,
+            handles_outdated_login=True,
             **self._identity,
         )
         events = config_pb2_grpc.ConfigStub(connection.channel).Watch(request, metadata=await connection.metadata())
@@ -212,6 +230,8 @@ class ConfigWatch:
                 is_missing = (is_missing or event.resync) and not (
                     event.HasField("config") or event.HasField("failure")
                 )
+                if event.failure.login_outdated:
+                    raise ConnectionError(event.failure.reason)
                 if event.HasField("failure"):
                     log.warning("cannot read %s: %s", self._key.data_id, event.failure.reason)
                 elif event.HasField("config"):

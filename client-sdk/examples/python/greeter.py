@@ -74,9 +74,10 @@ async def main() -> None:
             async with asyncio.timeout(TIMEOUT_S):
                 await registry.deregister()
                 await asyncio.sleep(1)  # A consumer may have chosen this instance just before.
+                await registry.close()
                 await watch.leave()
-        except TimeoutError, grpc.RpcError:
-            log.warning("stopping without a server's confirmation")
+        except (TimeoutError, grpc.RpcError) as error:
+            log.warning("the shutdown is incomplete: %r", error)
         for task in tasks:
             task.cancel()
 

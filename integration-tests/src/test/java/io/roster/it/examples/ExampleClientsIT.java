@@ -120,8 +120,40 @@ class ExampleClientsIT {
             provider.awaitGreetings("Hello", consumer.address(), provider.address());
             provider.stopGracefully();
             consumer.awaitGreetings("Hello", consumer.address());
+            assertThat(consumer.faults()).isEmpty();
+
+            // A stream that only breaks would keep this deregistration waiting for its subscriber.
+            consumer.stopGracefully();
+            assertThat(empty.output()).noneMatch(line -> line.contains("its stream broke"));
         }
-        assertThat(consumer.faults()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSecretArrivesAfterTheLoginHasExpired(Language language) throws Exception {
+        Packages.run(folder, ServerProgram.JAR.resolveSibling("roster") + " secret new-key >secret.keys")
+                .succeeded();
+        int port = RosterProcess.freePorts();
+        Api api = new Api(port).as(ADMIN.secret());
+        RosterProcess server = RosterProcess.startOn(
+                port,
+                "--users=" + writeUsers(),
+                "--secret-keys=" + folder.resolve("secret.keys"),
+                "--token-lifetime=10s");
+        try (server) {
+            Greeter greeter = startRegistered(
+                    language, "ROSTER_SERVER=127.0.0.1:" + port, "ROSTER_USER=app", "ROSTER_PASSWORD=secret");
+            await().atMost(Timeouts.EVENT).until(() -> api.metric("roster_outdated_streams{login=\"expired\"}") == 2);
+
+            roster(port, "echo Secret | roster secret seal greeting.txt | roster config put greeting.txt")
+                    .succeeded();
+
+            greeter.awaitGreetings("Secret", greeter.address());
+            greeter.stopGracefully();
+            await().atMost(Timeouts.EVENT)
+                    .until(() -> api.list("Config/ListListeners", "{key: {dataId: 'greeting.txt'}}", "listeners")
+                            .isEmpty());
+        }
     }
 
     private static String portOf(Greeter greeter) {
@@ -142,7 +174,8 @@ class ExampleClientsIT {
 
     private Path writeUsers() throws IOException {
         return Files.writeString(folder.resolve("users.json"), """
-                {"users": [{"name": "app", "password": "%s", "grants": [{"role": "write", "namespace": "public"}]}],
+                {"users": [{"name": "app", "password": "%s",
+                            "grants": [{"role": "write", "namespace": "public", "secrets": true}]}],
                  "tokens": [{"name": "admin", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}]}
                 """.formatted(Passwords.hash("secret"), ADMIN.sha256()));
     }

@@ -73,7 +73,7 @@ final class Greeter implements AutoCloseable {
         assertThat(linesWith("deregistered, and all subscribers know it"))
                 .as("%s", program)
                 .isNotEmpty();
-        assertThat(linesWith("stopping without")).as("%s", program).isEmpty();
+        assertThat(linesWith("the shutdown is incomplete")).as("%s", program).isEmpty();
     }
 
     int exitCode() throws InterruptedException {
