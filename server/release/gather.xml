@@ -41,7 +41,7 @@ The archive also gets target/archive, so that the manual can be followed without
 
   <target name="manual">
     <copy todir="target/root">
-      <fileset dir=".." includes="docs/**, registry/README.md, ARCHITECTURE.md, CODE-TOUR.md, CHANGELOG.md" excludes="docs/**/target/**"/>
+      <fileset dir=".." includes="docs/**, registry/*.md, ARCHITECTURE.md, CODE-TOUR.md, CHANGELOG.md" excludes="docs/**/target/**"/>
       <fileset dir="archive" includes="README.md"/>
     </copy>
     <replace file="target/root/README.md" token="](../../" value="](" encoding="UTF-8"/>
@@ -53,6 +53,14 @@ The archive also gets target/archive, so that the manual can be followed without
     <replaceregexp match="(\]\((?:\.\./)*)\.\./(?:proto/src/main/(?=proto)|integration-tests/src/test/(?=python/replaced_connections))"
                    replace="\1" flags="g" encoding="UTF-8">
       <fileset dir="target/root" includes="**/*.md" excludes="licenses/**"/>
+    </replaceregexp>
+    <!-- Only the archive has these, so the links become text with the path there. -->
+    <replaceregexp match="\[([^\]]+)\]\((?:\.\./)+(?:release/(?=chart/values)|(?=client-sdk/examples/))([^)]+)\)"
+                   replace="\1 (`\2` in the archive)" flags="g" encoding="UTF-8">
+      <fileset dir="target/root" includes="docs/*.md"/>
+    </replaceregexp>
+    <replaceregexp match="\[Javadoc\]\([^)]+\)" replace="Javadoc (a jar below `maven` in the archive)" flags="g" encoding="UTF-8">
+      <fileset dir="target/root" includes="docs/*.md"/>
     </replaceregexp>
     <!-- Links to files that only the repository has become text, with a path from its root. -->
     <replaceregexp match="\]\((?=src/|pom\.xml)" replace="](server/registry/" flags="g" encoding="UTF-8">

@@ -149,7 +149,9 @@ class ArchiveIT {
                 .filteredOn(line -> line.startsWith("!"))
                 .allMatch(line -> Files.exists(home.resolve(line.substring(1))));
         assertThat(home.resolve("docs/other-languages.md")).content().doesNotContain(".py` in the sources");
-        assertThat(home.resolve("docs/writing-a-client.md")).content().contains("](../proto/roster/v1)");
+        assertThat(home.resolve("docs/writing-a-client.md"))
+                .content()
+                .contains("](../proto/roster/v1)", "(`client-sdk/examples/go` in the archive)");
         Packages.run(home, "diff -r -x target client-sdk/examples " + Document.ROOT.resolve("client-sdk/examples"))
                 .succeeded();
         assertThat(List.of("go/build", "go/run", "python/build", "python/run"))
