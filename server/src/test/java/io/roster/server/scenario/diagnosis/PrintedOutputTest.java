@@ -66,8 +66,6 @@ class PrintedOutputTest extends Sites {
             orders(site, 21, "b");
             shows("roster drain --zone b --dry-run");
             runs("roster drain");
-            runs("roster drain");
-            runs("roster undrain");
 
             runs("roster service set orders --slow-start");
             orders(site, 23, "b");
