@@ -46,7 +46,7 @@ class ExampleClientsIT {
     @ParameterizedTest
     @EnumSource
     void noCallFailsInASecuredClusterAndABadCanaryIsRolledBack(Language language) throws Exception {
-        try (ClusterProcesses cluster = new ClusterProcesses(3, "--users=" + writeUsers(), "--startup-grace=2s")) {
+        try (ClusterProcesses cluster = new ClusterProcesses(3, "--users=" + writeUsers(false), "--startup-grace=2s")) {
             String servers = "ROSTER_SERVER=" + TestCluster.addresses(cluster.ports());
             Greeter stranger = start(language, servers, "ROSTER_USER=app", "ROSTER_PASSWORD=wrong");
             assertThat(stranger.exitCode()).isOne();
@@ -137,7 +137,7 @@ class ExampleClientsIT {
         Api api = new Api(port).as(ADMIN.secret());
         RosterProcess server = RosterProcess.startOn(
                 port,
-                "--users=" + writeUsers(),
+                "--users=" + writeUsers(true),
                 "--secret-keys=" + folder.resolve("secret.keys"),
                 "--token-lifetime=10s");
         try (server) {
@@ -172,12 +172,14 @@ class ExampleClientsIT {
         return greeter;
     }
 
-    private Path writeUsers() throws IOException {
-        return Files.writeString(folder.resolve("users.json"), """
+    /** The server withholds the reasons for the rejections of a user with the secrets grant. */
+    private Path writeUsers(boolean hasSecretsGrant) throws IOException {
+        return Files.writeString(
+                folder.resolve("users.json"), """
                 {"users": [{"name": "app", "password": "%s",
-                            "grants": [{"role": "write", "namespace": "public", "secrets": true}]}],
+                            "grants": [{"role": "write", "namespace": "public", "secrets": %s}]}],
                  "tokens": [{"name": "admin", "sha256": "%s", "grants": [{"role": "operate", "namespace": "*"}]}]}
-                """.formatted(Passwords.hash("secret"), ADMIN.sha256()));
+                """.formatted(Passwords.hash("secret"), hasSecretsGrant, ADMIN.sha256()));
     }
 
     private static List<String> configurationCommands() {
