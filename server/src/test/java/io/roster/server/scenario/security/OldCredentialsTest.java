@@ -215,12 +215,7 @@ class OldCredentialsTest extends Sites {
                 yield logIn("ann", "other");
             }
             case PASSWORD_CHANGED -> {
-                AuthGrpc.newBlockingStub(site.configs().getChannel())
-                        .changePassword(ChangePasswordRequest.newBuilder()
-                                .setUser("ann")
-                                .setOldPassword("secret")
-                                .setNewPassword("other")
-                                .build());
+                changeAnnsPassword();
                 yield logIn("ann", "other");
             }
             case KEY_RETIRED -> {
@@ -289,12 +284,7 @@ class OldCredentialsTest extends Sites {
             ConfigGrpc.newStub(BearerToken.showing("Bearer " + logIn("ann", "secret"), connection))
                     .watch(request.build(), watch);
             watch.until(ConfigEvent::hasConfig);
-            AuthGrpc.newBlockingStub(site.configs().getChannel())
-                    .changePassword(ChangePasswordRequest.newBuilder()
-                            .setUser("ann")
-                            .setOldPassword("secret")
-                            .setNewPassword("other")
-                            .build());
+            changeAnnsPassword();
 
             publishSecret("second-secret");
 
@@ -359,6 +349,15 @@ class OldCredentialsTest extends Sites {
                         .setPassword(password)
                         .build())
                 .getAccessToken();
+    }
+
+    private void changeAnnsPassword() {
+        AuthGrpc.newBlockingStub(site.configs().getChannel())
+                .changePassword(ChangePasswordRequest.newBuilder()
+                        .setUser("ann")
+                        .setOldPassword("secret")
+                        .setNewPassword("other")
+                        .build());
     }
 
     private ECKey newIssuerKey() throws JOSEException, IOException {
