@@ -44,6 +44,11 @@ public final class Application {
 
     /** Runs until the end of its input. */
     public static void main(String[] arguments) throws Exception {
+        // A library's threads would otherwise keep the process alive, and the harness waiting.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            failure.printStackTrace();
+            System.exit(1);
+        });
         LogLevel.warningsOnly();
         Application application = new Application(
                 arguments[0].equals(SDK) ? RosterLibrary.connect(arguments[1]) : NacosLibrary.connect(arguments[1]));

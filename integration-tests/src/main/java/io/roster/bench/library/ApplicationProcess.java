@@ -51,9 +51,6 @@ final class ApplicationProcess implements AutoCloseable {
                 return Double.parseDouble(line.substring(Application.RESPONSE.length()));
             }
             System.err.println(line);
-            if (line.startsWith("Exception in thread \"main\"")) {
-                break;
-            }
         }
         throw new BenchException("the measured application has failed");
     }

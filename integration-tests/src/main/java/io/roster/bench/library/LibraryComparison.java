@@ -39,8 +39,11 @@ public final class LibraryComparison {
 
     public static final String NAME = "sdk";
 
+    /** Up to 3.1, each choice rewrites the cached list without a lock, so choices on several threads can throw. */
+    private static final String NACOS_VERSION = "3.2.1";
+
     /** The tests' copy, as seen from the harness. */
-    private static final String NACOS_JARS = "../src/test/nacos-client/2.5.1/target/dependency";
+    private static final String NACOS_JARS = "../src/test/nacos-client/" + NACOS_VERSION + "/target/dependency";
 
     private record Choices(int instances, Figure oneThread, Figure fourThreads) {}
 
@@ -107,7 +110,7 @@ public final class LibraryComparison {
                 "each library's protocol",
                 plan.used(),
                 new Series("SDK", sdk.rounds()),
-                new Series("Nacos client 2.5.1", nacos.rounds()),
+                new Series("Nacos client " + NACOS_VERSION, nacos.rounds()),
                 (System.nanoTime() - startedNs) / 1e9);
     }
 
