@@ -272,8 +272,11 @@ final class FollowerAppender extends LogAppenderBase {
 
     /** While a follower is silent, its appender would make each further join fail. */
     private void restartWhenConnected() {
-        if (!isMissed()) {
-            return;
+        // Ratis stops an appender before it removes it, and holds this lock until it has done both.
+        synchronized (getServer()) {
+            if (!isMissed()) {
+                return;
+            }
         }
         var unused = LogStatuses.ask(peers, List.of(member()), answers -> true)
                 .thenAcceptAsync(

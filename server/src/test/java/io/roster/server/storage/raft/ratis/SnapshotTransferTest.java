@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.MD5FileUtil;
 import org.junit.jupiter.api.AfterEach;
@@ -89,11 +90,13 @@ class SnapshotTransferTest {
         nonVoter.closeLog();
         Leftovers.delete(nonVoter.directory());
         ConnectedLogs.openPatiently(nonVoter);
-        dieWhileJoining();
 
-        logs.retire(third);
+        try (SlowAppenderStop stop = new SlowAppenderStop(dieWhileJoining())) {
+            logs.retire(third);
 
-        eventually(() -> !first.log().view().servers().contains(third.self()));
+            eventually(() -> !first.log().view().servers().contains(third.self()));
+            assertThat(stop.hasStalled()).isTrue();
+        }
         append(first, "afterwards");
         eventually(() -> {
             if (!nonVoter.log().isUsable()) {
@@ -293,14 +296,18 @@ class SnapshotTransferTest {
         member.log().dropReplacedFiles();
     }
 
-    /** The third member starts with an empty directory, and stops responding after the first part of the snapshot. */
-    private void dieWhileJoining() throws Exception {
+    /**
+     * The third member starts with an empty directory, and stops responding after the first part of the snapshot.
+     *
+     * @return the id with which it has tried to join
+     */
+    private RaftPeerId dieWhileJoining() throws Exception {
         Leftovers.delete(third.directory());
-        CompletableFuture<Void> isDead = new CompletableFuture<>();
+        CompletableFuture<RaftPeerId> dead = new CompletableFuture<>();
         logs.use((from, to, call, deliver) -> {
             if (to == third && call.hasSnapshot()) {
                 logs.disconnect(third);
-                isDead.complete(null);
+                dead.complete(RaftPeerId.valueOf(part(call).getServerRequest().getReplyId()));
             }
             return deliver.apply(call);
         });
@@ -308,14 +315,15 @@ class SnapshotTransferTest {
             try {
                 ConnectedLogs.openPatiently(third);
             } catch (IOException interrupted) {
-                isDead.completeExceptionally(interrupted);
+                dead.completeExceptionally(interrupted);
             }
         });
         opening.start();
-        isDead.get(60, TimeUnit.SECONDS);
+        RaftPeerId id = dead.get(60, TimeUnit.SECONDS);
         opening.interrupt();
         opening.join();
         logs.reconnect();
+        return id;
     }
 
     private static List<Path> received(Member member) {
