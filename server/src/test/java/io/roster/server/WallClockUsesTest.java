@@ -43,7 +43,7 @@ class WallClockUsesTest {
             NacosTransferCalls Outbox PlainApi PropagationCheck PublishedList RegistryCalls RegistryShard RemoteClients
             ReplicaOwners RolloutChecks ScrapeTargets ServerBase ServiceDirectory ServiceSnapshot SetupBody
             SnapshotReader StateText TimeArgument Timeline UdpPush WatchCommand WatchStream WriteLogCommands
-            InstanceStates
+            InstanceStates LoadTestCommand
             """;
 
     /** They provide the clocks. */
@@ -87,6 +87,8 @@ class WallClockUsesTest {
             "EurekaProtocol",
             // A time of the source from before an upgrade can only make a change be held.
             "MigrationRunner",
+            // The time of a connection only decides whether a version that a paired site has created again is held.
+            "Synchronizer",
             // A file's time only shows that it has changed.
             "FileWatcher JournalFile");
 
