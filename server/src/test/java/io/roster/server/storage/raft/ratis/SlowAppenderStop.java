@@ -9,6 +9,8 @@ import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Stalls a leader while it stops its appender for one follower, as a busy machine may. Ratis has no hook there but a
+ * Stalls a leader while it stops its appender for a watched follower, as a busy machine may. Ratis has no hook there but a
  * call of its logger. Thread: any.
  */
 final class SlowAppenderStop extends TurboFilter implements AutoCloseable {
@@ -24,12 +26,15 @@ final class SlowAppenderStop extends TurboFilter implements AutoCloseable {
     private static final Duration STALL = Duration.ofMillis(500);
 
     private final LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
-    private final String appenderName;
+    private final Set<String> appenderNames = ConcurrentHashMap.newKeySet();
     private volatile boolean hasStalled;
 
-    SlowAppenderStop(RaftPeerId follower) {
-        appenderName = "->" + follower + '-' + FollowerAppender.class.getSimpleName();
+    SlowAppenderStop() {
         logs.addTurboFilter(this);
+    }
+
+    void watch(RaftPeerId follower) {
+        appenderNames.add("->" + follower + '-' + FollowerAppender.class.getSimpleName());
     }
 
     boolean hasStalled() {
@@ -48,7 +53,7 @@ final class SlowAppenderStop extends TurboFilter implements AutoCloseable {
         if (arguments != null
                 && arguments.length == 3
                 && arguments[2] == LifeCycle.State.CLOSING
-                && String.valueOf(arguments[0]).contains(appenderName)) {
+                && appenderNames.stream().anyMatch(String.valueOf(arguments[0])::contains)) {
             hasStalled = true;
             Uninterruptibles.sleepUninterruptibly(STALL);
         }

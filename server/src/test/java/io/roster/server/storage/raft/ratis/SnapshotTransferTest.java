@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -67,7 +68,7 @@ class SnapshotTransferTest {
     void aMemberThatDiesWhileItJoinsCanJoinAgainUnderTheSameLeader() throws Exception {
         fallBehind(3, 3);
         long term = first.log().view().term();
-        dieWhileJoining();
+        dieWhileJoining(id -> {});
 
         Leftovers.delete(third.directory());
         ConnectedLogs.openPatiently(third);
@@ -91,7 +92,8 @@ class SnapshotTransferTest {
         Leftovers.delete(nonVoter.directory());
         ConnectedLogs.openPatiently(nonVoter);
 
-        try (SlowAppenderStop stop = new SlowAppenderStop(dieWhileJoining())) {
+        try (SlowAppenderStop stop = new SlowAppenderStop()) {
+            dieWhileJoining(stop::watch);
             logs.retire(third);
 
             eventually(() -> !first.log().view().servers().contains(third.self()));
@@ -299,15 +301,17 @@ class SnapshotTransferTest {
     /**
      * The third member starts with an empty directory, and stops responding after the first part of the snapshot.
      *
-     * @return the id with which it has tried to join
+     * @param beforeDeath gets the id with which it tries to join
      */
-    private RaftPeerId dieWhileJoining() throws Exception {
+    private void dieWhileJoining(Consumer<RaftPeerId> beforeDeath) throws Exception {
         Leftovers.delete(third.directory());
-        CompletableFuture<RaftPeerId> dead = new CompletableFuture<>();
+        CompletableFuture<Void> isDead = new CompletableFuture<>();
         logs.use((from, to, call, deliver) -> {
             if (to == third && call.hasSnapshot()) {
+                beforeDeath.accept(
+                        RaftPeerId.valueOf(part(call).getServerRequest().getReplyId()));
                 logs.disconnect(third);
-                dead.complete(RaftPeerId.valueOf(part(call).getServerRequest().getReplyId()));
+                isDead.complete(null);
             }
             return deliver.apply(call);
         });
@@ -315,15 +319,14 @@ class SnapshotTransferTest {
             try {
                 ConnectedLogs.openPatiently(third);
             } catch (IOException interrupted) {
-                dead.completeExceptionally(interrupted);
+                isDead.completeExceptionally(interrupted);
             }
         });
         opening.start();
-        RaftPeerId id = dead.get(60, TimeUnit.SECONDS);
+        isDead.get(60, TimeUnit.SECONDS);
         opening.interrupt();
         opening.join();
         logs.reconnect();
-        return id;
     }
 
     private static List<Path> received(Member member) {
